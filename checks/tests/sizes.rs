@@ -122,7 +122,7 @@ fn every_constant_of_a_state_machine_is_classified() {
     let limits = ["BYTES_PER_KEY", "MOST_WAITING", "MOST_AHEAD", "PARTS"];
     let values_of_settings = ["KEPT_FOR_FOLLOWERS", "REWRITE_BATCH"];
     let estimates_of_bytes = ["DOT", "ENTRY", "EVENT", "MESSAGE", "NAMED"];
-    let encodings = ["BLOCK", "INCARNATIONS", "RELAY", "REMINDER", "ROUND", "TICKS"];
+    let encodings = ["BLOCK", "INCARNATIONS", "MARKERS", "ROUND", "TICKS"];
     let mut sources = files(&root().join("models"), "rs");
     sources.retain(|it| name(it).contains("/src/machine/"));
     let code: String = sources.iter().map(|it| text(it)).collect();
@@ -130,9 +130,7 @@ fn every_constant_of_a_state_machine_is_classified() {
         let (name, kind) = line.split_once("const ")?.1.split_once(": ")?;
         (!name.starts_with("fn ") && kind.starts_with(['u', 'i'])).then_some(name)
     });
-    let generations = ["LAST", "MARKERS", "RANDOM_BITS", "STRIDE", "TIME_PER_GENERATION"];
-    let known =
-        [&limits[..], &values_of_settings, &estimates_of_bytes, &encodings, &generations].concat();
+    let known = [&limits[..], &values_of_settings, &estimates_of_bytes, &encodings].concat();
     assert_eq!(
         BTreeSet::from_iter(found),
         BTreeSet::from_iter(known),

@@ -107,12 +107,9 @@ fn wire(me: u8) -> Wire {
 
 /// A message of each protocol, or an envelope of bulk data: a decoded one survives encoding.
 pub fn message(bytes: &[u8]) {
-    for mark in 0xFD..=0xFF {
-        let marked = [&[mark, 0xFF, 0xFF, 0xFF, 0x0F], bytes].concat();
-        if let Ok((envelope, payload)) = Envelope::open::<locking::Message>(&marked) {
-            let again = envelope.clone().wrap(payload);
-            assert_eq!(Envelope::open::<locking::Message>(&again), Ok((envelope, payload)));
-        }
+    if let Ok((envelope, payload)) = Envelope::open(bytes) {
+        let again = envelope.clone().wrap(payload);
+        assert_eq!(Envelope::open(&again), Ok((envelope, payload)));
     }
     message_of(&SingleLeader::majority(3), bytes);
     message_of(&Leaderless::majority(3), bytes);

@@ -27,6 +27,9 @@ pub(crate) const PROTOCOLS: [&str; 6] = [
     "multi-leader/locking",
 ];
 
+/// The envelope of a message that is sent whole.
+pub(crate) const PLAIN: u8 = 0;
+
 fn example(name: &str) -> &'static str {
     let (_, rest) = PAGE.split_once(&format!("```text {name}\n")).expect("the page has it");
     rest.split("```").next().expect("it ends")
@@ -67,7 +70,13 @@ pub(crate) fn first_entry() -> Message {
     let command =
         Command::Update { client: ClientId(7), request: RequestId(1), operation: write() };
     let (epoch, previous, commit) = (Epoch(1), LogMark::default(), LogPosition::ZERO);
-    Message::Append { epoch, previous, entries: vec![LogEntry { epoch, command }], commit }
+    Message::Append {
+        epoch,
+        previous,
+        entries: vec![LogEntry { epoch, command }],
+        commit,
+        incarnation: 0,
+    }
 }
 
 fn write() -> Operation {
@@ -92,7 +101,7 @@ fn the_datagram_carries_the_first_entry() {
     wire.open(&mut datagram, Moment(1), &mut delivered).expect("it is authentic");
     assert_eq!(datagram[48..datagram.len() - 16], body, "it is decrypted in place");
     assert_eq!(delivered, [(ReplicaId(0), body[2..].to_vec())]);
-    assert_eq!(postcard::from_bytes(&body[2..]), Ok(first_entry()));
+    assert_eq!(postcard::from_bytes(&body[2..]), Ok((PLAIN, first_entry())));
 }
 
 #[test]

@@ -92,6 +92,7 @@ fn terms(arguments: &str) -> Terms {
         coordination: Coordination::Anyone,
         guaranteed_followers: 0,
         reads_compete: false,
+        reports_aborts: false,
     };
     let sockets = Sockets { client: Some(socket), resp: None };
     let gateway = Gateway::start(sockets, Config::new(seals, service), submitter);

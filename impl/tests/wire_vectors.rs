@@ -15,7 +15,7 @@ use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use ring::hkdf::{HKDF_SHA256, Salt};
 use serde::Serialize;
 
-use crate::formats::{PROTOCOLS, default_settings, first_entry, shop, shop_with};
+use crate::formats::{PLAIN, PROTOCOLS, default_settings, first_entry, shop, shop_with};
 
 const FILE: &str = "../spec-docs/specification/vectors/wire.jsonl";
 
@@ -186,7 +186,8 @@ fn pass(
     to: ReplicaId,
     message: Option<Message>,
 ) -> Vec<u8> {
-    let message = message.map(|it| postcard::to_extend(&it, Vec::new()).expect("it is plain data"));
+    let message =
+        message.map(|it| postcard::to_extend(&it, vec![PLAIN]).expect("it is plain data"));
     if let Some(message) = message.clone() {
         assert!(sender.send(to, message, false, Moment(0)), "the queue has room");
     }

@@ -19,7 +19,7 @@
 //! so every step is deterministic. A step receives the time as an argument, and returns a value
 //! that describes the effects to carry out.
 
-pub use holdfast_contract::{consistency, encoding, protocol, settings, vocabulary};
+pub use holdfast_contract::{consistency, encoding, protocol, recovery, settings, vocabulary};
 pub use {
     holdfast_leaderless as leaderless, holdfast_sharded as sharded,
     holdfast_single_leader as single_leader,

@@ -112,7 +112,7 @@ class Raft:
             case "RequestVote" if self.vote in (None, sender) and self.is_up_to_date(name, m["last"]):
                 self.vote = sender
                 self.persist()
-                self.send([sender], "Vote", granted=True)
+                self.send([sender], "Vote", granted=True, incarnation=m["incarnation"])
             case "Vote" if self.role == "candidate" and m["granted"]:
                 self.count_vote(sender)
             case "Append" if self.role != "leader":
@@ -161,7 +161,7 @@ class Raft:
             self.epoch, self.vote, self.role, self.contact = self.epoch + 1, self.me, "candidate", ""
             self.votes = set()
             self.persist()
-            self.send(self.others, "RequestVote", last=self.log_id(len(self.log)))
+            self.send(self.others, "RequestVote", last=self.log_id(len(self.log)), incarnation=0)
             self.arm("Suspect")
             self.count_vote(self.me)
 
@@ -219,7 +219,7 @@ class Raft:
         for follower in followers:
             previous = self.next[follower] - 1
             entries = self.log[previous:previous + self.batch]
-            self.send([follower], "Append", previous=self.log_id(previous), entries=entries, commit=self.commit)
+            self.send([follower], "Append", previous=self.log_id(previous), entries=entries, commit=self.commit, incarnation=0)
             self.next[follower] += len(entries)
 
     def on_append(self, leader: int, m: Json) -> None:

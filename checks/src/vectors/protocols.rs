@@ -143,7 +143,15 @@ const DATA_TYPES: Section =
     Section { title: "Counters, sets and texts", introduces: &["Add", "Edit"], settings: &[] };
 const LOST_DISKS: Section = Section {
     title: "Lost disks",
-    introduces: &["restore", "AppendedInDoubt", "Disregard", "Recover", "Recovered"],
+    introduces: &[
+        "restore",
+        "AppendedInDoubt",
+        "Remind",
+        "Disregard",
+        "Recover",
+        "Recovered",
+        "Recovery",
+    ],
     settings: &[],
 };
 const LOST_DISKS_IN_BATCHES: Section = Section { settings: BATCHES, ..LOST_DISKS };

@@ -20,7 +20,7 @@ fn each_strategy_finds_a_deep_bug_with_a_trace_that_the_cluster_repeats() {
     for (strategy, name) in [
         (Strategy::Walks, "last-writer-wins"),
         (Strategy::Episodes, "suspended-leader-trusts-its-lease"),
-        (Strategy::Priorities, "without-bound-answers"),
+        (Strategy::Priorities, "vote-names-no-election"),
         (Strategy::Duels, "old-entries-count"),
         (Strategy::Narrowed, "new-leader-changes-members-at-once"),
         (Strategy::RareStates, "doubt-ends-with-any-entry"),

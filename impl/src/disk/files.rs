@@ -7,15 +7,12 @@ use serde::{Deserialize, Serialize};
 use super::record::{Found, find_record, write_record};
 use super::{Disk, DiskError};
 
-/// The version of the disk format.
-pub(crate) const FORMAT: u32 = 2;
+/// The version of the disk format that nodes write.
+pub(crate) const FORMAT: u32 = 5;
 
-/// The version of snapshots of several records. Earlier releases refuse it by its number.
-pub(super) const LONG_FORMAT: u32 = 3;
-
-/// The version that releases 0.6.0 and 0.7.0 have written to the file `identity` after a `FLUSHDB`.
-/// Its layout is that of the others.
-pub(super) const FLUSH_FORMAT: u32 = 4;
+/// The oldest format that nodes read. Formats 2 to 4 have the same layout, which `journal`
+/// migrates.
+pub(super) const OLDEST_FORMAT: u32 = 2;
 
 pub(super) const IDENTITY: &str = "identity";
 pub(super) const BOOT: &str = "boot";
@@ -48,6 +45,11 @@ impl Head {
         Self { format: FORMAT, identity, segment }
     }
 
+    /// Whether the file has a layout from before [`FORMAT`].
+    pub(super) const fn is_former(&self) -> bool {
+        self.format < FORMAT
+    }
+
     /// Checks that this is the head of `segment` on the disk of `identity`.
     pub(super) fn check(
         &self,
@@ -56,9 +58,9 @@ impl Head {
         file: &str,
     ) -> Result<(), DiskError> {
         let foreign = |reason| Err(DiskError::Foreign { file: file.to_owned(), reason });
-        if !(FORMAT..=FLUSH_FORMAT).contains(&self.format) {
+        if !(OLDEST_FORMAT..=FORMAT).contains(&self.format) {
             return foreign(format!(
-                "written in format {} by another release; this release reads formats {FORMAT} to {FLUSH_FORMAT}",
+                "written in format {} by another release; this release reads formats {OLDEST_FORMAT} to {FORMAT}",
                 self.format
             ));
         }

@@ -11,10 +11,6 @@ use super::{Disk, DiskError};
 
 pub(crate) const LABEL: &str = "protocol";
 
-/// The second line of a new label. Nodes ignore it, but after a downgrade to 0.7.0, a node would
-/// serve every machine without it.
-const GUARDED: &str = "guarded";
-
 /// The beginning of the line with the first members.
 const MEMBERS: &str = "members ";
 
@@ -31,7 +27,7 @@ const WITNESS: &str = "witness";
 pub(crate) fn label<D: Disk>(disk: &D, protocol: &str) -> Result<(), DiskError> {
     let names = disk.list().map_err(DiskError::failed("listing", "the folder"))?;
     if !names.iter().any(|name| name == LABEL) {
-        return replace(disk, LABEL, format!("{protocol}\n{GUARDED}\n").as_bytes());
+        return replace(disk, LABEL, format!("{protocol}\n").as_bytes());
     }
     let content = disk.read(LABEL).map_err(DiskError::failed("reading", LABEL))?;
     let text = String::from_utf8_lossy(&content);

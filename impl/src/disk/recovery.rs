@@ -6,10 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use super::boots::BootRecords;
 use super::files::{
-    BOOT, DiskIdentity, Head, IDENTITY, decode, encode, is_unfinished, numbered, payload, replace,
-    segment_name, snapshot_name, unknown,
+    BOOT, DiskIdentity, Head, IDENTITY, OLDEST_FORMAT, decode, encode, is_unfinished, numbered,
+    payload, read_head, replace, segment_name, snapshot_name, unknown,
 };
 use super::heard::{self, Heard};
+use super::journal::{Former, FormerChange};
 use super::record::{Found, known_to_be_synced, write_record};
 use super::snapshot::{Checked, LENGTHS};
 use super::window::Window;
@@ -29,6 +30,8 @@ pub(super) struct Recovered<J> {
     /// The length of a torn record that was cut off.
     pub(super) cut: u64,
     pub(super) heard: Heard,
+    /// Whether the last file that was read has a former format.
+    is_former: bool,
 }
 
 /// The content of the file `boot`. Releases 0.5.0 to 0.7.0 have appended a set of replicas, which a
@@ -68,6 +71,10 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
     if names.iter().any(|name| name == IDENTITY) {
         let content = read(disk, IDENTITY)?;
         decode::<()>(&content, IDENTITY, identity)?;
+        // This comes first, so that an older release refuses the folder before it reads the rest.
+        if read_head(&content, IDENTITY)?.0.is_former() {
+            replace(disk, IDENTITY, &encode(&Head::new(identity, 0), 0, &()))?;
+        }
     } else {
         if let Some(other) = names.iter().find(|name| is_content(name)) {
             let reason = format!("there is no {IDENTITY} file beside it, so its owner is unknown");
@@ -82,11 +89,11 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
         let earlier = |_| count().map(|count| Starts { count, ..Starts::default() });
         return decode(&content, BOOT, identity).or_else(earlier);
     }
-    let first = segment_name(FIRST_SEGMENT);
+    let (first, head) = (segment_name(FIRST_SEGMENT), Head::new(identity, FIRST_SEGMENT));
+    let empty =
+        [head, Head { format: OLDEST_FORMAT, ..head }].map(|it| beginning(&it, 0, &Heard::new()));
     for name in names.iter().filter(|name| is_content(name)) {
-        if *name != first
-            || read(disk, name)? != beginning(identity, FIRST_SEGMENT, 0, &Heard::new())
-        {
+        if *name != first || !empty.contains(&read(disk, name)?) {
             let reason = "it is missing, so other replicas could not distinguish new messages from those of earlier boots";
             return Err(DiskError::unreadable(BOOT, 0, reason));
         }
@@ -120,7 +127,8 @@ pub(super) fn is_content(name: &str) -> bool {
     (name.starts_with("log-") || name.starts_with("snapshot-")) && !is_unfinished(name)
 }
 
-/// Reads the durable state, and removes files that are not needed. It needs no free space.
+/// Reads the durable state, and removes files that are not needed. It needs no free space,
+/// except for one short file if the folder has a former format.
 pub(super) fn recover<D: Disk, J: Journal>(
     disk: &D,
     identity: DiskIdentity,
@@ -142,6 +150,9 @@ pub(super) fn recover<D: Disk, J: Journal>(
     disk.sync_names().map_err(DiskError::failed("syncing", "the folder"))?;
     remove_before(disk, first)?;
     remove_unfinished(disk)?;
+    if recovered.is_former {
+        recovered.leave_former_format(disk, identity)?;
+    }
     Ok(recovered)
 }
 
@@ -162,11 +173,17 @@ fn latest_snapshot<D: Disk, J: Journal>(
             snapshot_length: 0,
             cut: 0,
             heard: Heard::new(),
+            is_former: false,
         });
     };
     let name = snapshot_name(number);
     let file = Checked::open(disk, &name, LENGTHS)?;
-    let durable = file.durable(identity, number)?;
+    let is_former = file.head.is_former();
+    let durable = if is_former {
+        file.durable::<Former<J>>(identity, number)?.0
+    } else {
+        file.durable(identity, number)?
+    };
     Ok(Recovered {
         durable: Some(durable),
         segment: number,
@@ -175,6 +192,7 @@ fn latest_snapshot<D: Disk, J: Journal>(
         snapshot_length: file.length,
         cut: 0,
         heard: Heard::new(),
+        is_former,
     })
 }
 
@@ -198,6 +216,7 @@ impl<J: Journal> Recovered<J> {
                         let (head, rest) = postcard::take_from_bytes::<Head>(&payload)
                             .map_err(|error| DiskError::unreadable(&name, 0, error.to_string()))?;
                         head.check(identity, number, &name)?;
+                        self.enter_format(head.is_former());
                         self.heard.extend(heard::read(rest));
                         self.follows(header.sequence, self.sequence, &name, offset)?;
                     } else if header.length > 0 {
@@ -234,6 +253,27 @@ impl<J: Journal> Recovered<J> {
         Ok(())
     }
 
+    /// Goes on with a file whose format `is_former`, or is today's.
+    fn enter_format(&mut self, is_former: bool) {
+        if std::mem::replace(&mut self.is_former, is_former) && !is_former {
+            self.durable = self.durable.take().map(J::migrated);
+        }
+    }
+
+    /// Begins a segment in today's format after the last one.
+    fn leave_former_format<D: Disk>(
+        &mut self,
+        disk: &D,
+        identity: DiskIdentity,
+    ) -> Result<(), DiskError> {
+        let name = segment_name(self.segment);
+        disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
+        self.segment += 1;
+        self.length = begin_segment(disk, identity, self.segment, self.sequence, &self.heard)?;
+        self.enter_format(false);
+        Ok(())
+    }
+
     fn follows(&self, found: u64, due: u64, name: &str, offset: usize) -> Result<(), DiskError> {
         if found == due {
             return Ok(());
@@ -243,7 +283,14 @@ impl<J: Journal> Recovered<J> {
     }
 
     fn apply(&mut self, payload: &[u8]) -> Result<(), String> {
-        let (change, rest) = postcard::take_from_bytes(payload).map_err(unknown)?;
+        let (change, rest) = if self.is_former {
+            match postcard::take_from_bytes(payload).map_err(unknown)? {
+                (Change::Whole(Former(whole)), rest) => (Change::Whole(whole), rest),
+                (Change::Part(FormerChange::<J>(part)), rest) => (Change::Part(part), rest),
+            }
+        } else {
+            postcard::take_from_bytes(payload).map_err(unknown)?
+        };
         self.heard.extend(heard::read(rest));
         self.durable = Some(match (self.durable.take(), change) {
             (_, Change::Whole(durable)) => durable,
@@ -298,14 +345,9 @@ fn refuse_unless_torn(
 }
 
 /// The content of a new segment: its head.
-fn beginning(identity: DiskIdentity, number: u64, sequence: u64, heard: &Heard) -> Vec<u8> {
+fn beginning(head: &Head, sequence: u64, heard: &Heard) -> Vec<u8> {
     let mut content = Vec::new();
-    write_record(
-        &mut content,
-        sequence,
-        0,
-        &heard::append(payload(&Head::new(identity, number)), heard),
-    );
+    write_record(&mut content, sequence, 0, &heard::append(payload(head), heard));
     content
 }
 
@@ -317,7 +359,7 @@ pub(super) fn begin_segment<D: Disk>(
     sequence: u64,
     heard: &Heard,
 ) -> Result<u64, DiskError> {
-    let content = beginning(identity, number, sequence, heard);
+    let content = beginning(&Head::new(identity, number), sequence, heard);
     replace(disk, &segment_name(number), &content)?;
     Ok(content.len() as u64)
 }

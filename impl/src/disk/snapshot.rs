@@ -8,8 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::files::{
-    DiskIdentity, ENDS_EARLY, Head, LONG_FORMAT, payload, read_head, replace_by, snapshot_name,
-    unknown,
+    DiskIdentity, ENDS_EARLY, Head, payload, read_head, replace_by, snapshot_name, unknown,
 };
 use super::record::{
     DAMAGED_HEADER, DAMAGED_PAYLOAD, RECORD_HEADER_LENGTH, RecordHeader, SECTOR, padded,
@@ -23,8 +22,7 @@ pub(super) struct Lengths {
     /// The length that is read, or written and synced, at once. On many file systems, syncing one
     /// file waits for the dirty data of others, so a long piece would delay the log.
     pub(super) piece: usize,
-    /// The length of every record but the last. It is close to the maximum, so that releases
-    /// without [`LONG_FORMAT`] can read any snapshot that they could have written.
+    /// The length of every record but the last.
     pub(super) record: usize,
 }
 
@@ -50,7 +48,6 @@ pub(super) fn write<D: Disk>(
 struct Writer<'a, D> {
     disk: &'a D,
     file: &'a str,
-    head: Head,
     lengths: Lengths,
     /// The header of the last record so far, and where it belongs.
     header: RecordHeader,
@@ -68,10 +65,11 @@ impl<'a, D: Disk> Writer<'a, D> {
     ) -> Result<Self, DiskError> {
         let header = RecordHeader { length: 0, sequence, synced: 0, payload_checksum: 0 };
         let (unwritten, failure) = (Vec::new(), None);
-        let mut writer = Self { disk, file, head, lengths, header, offset: 0, unwritten, failure };
-        let head = writer.head_record();
-        writer.offset = head.len() as u64;
-        writer.append(&[&head[..], &[0; RECORD_HEADER_LENGTH]].concat())?;
+        let mut writer = Self { disk, file, lengths, header, offset: 0, unwritten, failure };
+        let mut record = Vec::new();
+        write_record(&mut record, sequence, 0, &payload(&head));
+        writer.offset = record.len() as u64;
+        writer.append(&[&record[..], &[0; RECORD_HEADER_LENGTH]].concat())?;
         Ok(writer)
     }
 
@@ -101,8 +99,6 @@ impl<'a, D: Disk> Writer<'a, D> {
     fn begin_another_record(&mut self) -> Result<(), DiskError> {
         self.offset = self.end_record()?;
         self.header = RecordHeader { length: 0, payload_checksum: 0, ..self.header };
-        self.head.format = LONG_FORMAT;
-        self.overwrite(0, &self.head_record())?;
         self.append(&[0; RECORD_HEADER_LENGTH])
     }
 
@@ -115,12 +111,6 @@ impl<'a, D: Disk> Writer<'a, D> {
     fn end_record(&self) -> Result<u64, DiskError> {
         self.overwrite(self.offset, &self.header.bytes())?;
         Ok(self.offset + (RECORD_HEADER_LENGTH + padded(self.header.length as usize)) as u64)
-    }
-
-    fn head_record(&self) -> Vec<u8> {
-        let mut record = Vec::new();
-        write_record(&mut record, self.header.sequence, 0, &payload(&self.head));
-        record
     }
 
     fn append(&self, bytes: &[u8]) -> Result<(), DiskError> {
@@ -157,7 +147,7 @@ impl<D: Disk> ser_flavors::Flavor for &mut Writer<'_, D> {
 pub(super) struct Checked<'a, D> {
     disk: &'a D,
     name: &'a str,
-    head: Head,
+    pub(super) head: Head,
     pieces: Vec<Piece>,
     /// The number of the last record that it includes.
     pub(super) sequence: u64,
@@ -182,9 +172,6 @@ impl<'a, D: Disk> Checked<'a, D> {
         let mut file = Self { disk, name, head, pieces: Vec::new(), sequence: 0, length };
         file.check_record(lengths)?;
         while !file.bytes(file.length, 1)?.is_empty() {
-            if head.format < LONG_FORMAT {
-                return Err(file.unreadable("unexpected data follows the end of the snapshot"));
-            }
             file.check_record(lengths)?;
         }
         Ok(file)

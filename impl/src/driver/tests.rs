@@ -236,11 +236,14 @@ fn a_vote_that_waits_for_the_disk_is_dropped_when_its_candidate_has_restarted() 
             Wire::new(identity, &Keys::Cluster(Secret([7; 32])), 1_200, 1 << 20)
         };
         let mut say = |wire: &mut Wire, message: Message| {
-            wire.send(ME, bulk::encode(&message), false, now);
+            wire.send(ME, Envelope::plain(&message), false, now);
             wire.flush(now, |_, datagram| voter.datagram(&mut datagram.to_vec(), now));
         };
         let mut candidate = start(1);
-        say(&mut candidate, Message::RequestVote { epoch: Epoch(2), last: Default::default() });
+        say(
+            &mut candidate,
+            Message::RequestVote { epoch: Epoch(2), last: Default::default(), incarnation: 0 },
+        );
         if restarts {
             candidate = start(2);
             say(&mut candidate, Message::PreVoted { epoch: Epoch(1) });
@@ -249,7 +252,8 @@ fn a_vote_that_waits_for_the_disk_is_dropped_when_its_candidate_has_restarted() 
         let hear =
             |_, datagram: &[u8]| _ = candidate.open(&mut datagram.to_vec(), now, &mut delivered);
         voter.commit_all(now, hear).expect("nothing fails");
-        let vote = bulk::encode(&Message::Vote { epoch: Epoch(2), granted: true });
+        let vote =
+            Envelope::plain(&Message::Vote { epoch: Epoch(2), granted: true, incarnation: 0 });
         assert_eq!(delivered.contains(&(ME, vote)), !restarts);
     }
 }

@@ -44,7 +44,7 @@ use mio::Waker;
 use crate::access::Guard;
 use crate::bounds::MAX_VALUE;
 use crate::config::{Users, deadline};
-use crate::hosted::{Coordination, Service};
+use crate::hosted::Service;
 use crate::redis::codec::Limits;
 use crate::redis::command::Expiry;
 use crate::redis::lua::STACK;
@@ -99,15 +99,6 @@ pub struct Config {
 }
 
 impl Config {
-    /// Whether `Indeterminate` reports an abort, after which a retry is recognized and may succeed.
-    /// That is so only with locking. A leader with a log gives that answer after a timeout, and a
-    /// user's own protocol, which guarantees no followers, may give it for any reason.
-    const fn reports_aborts(&self) -> bool {
-        matches!(self.service.coordination, Coordination::Leader)
-            && !self.transacts
-            && self.service.guaranteed_followers > 0
-    }
-
     const fn guard(&self) -> Guard {
         Guard { is_guarded: self.is_guarded, takes_native_clients: self.takes_native_clients }
     }

@@ -65,7 +65,7 @@ impl Native {
             socket,
             seals: config.seals.clone(),
             coordination,
-            reports_aborts: config.reports_aborts(),
+            reports_aborts: config.service.reports_aborts,
             submitter,
             mailbox,
             counters,

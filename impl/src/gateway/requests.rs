@@ -122,7 +122,7 @@ impl Requests {
             me,
             deadline: config.deadline,
             coordination,
-            retries_aborts: config.reports_aborts(),
+            retries_aborts: config.service.reports_aborts,
             longest_value: config.longest_value,
             submitter,
             mailbox,

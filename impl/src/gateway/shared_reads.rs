@@ -122,6 +122,7 @@ mod tests {
             coordination: Coordination::Leader,
             guaranteed_followers: 0,
             reads_compete: false,
+            reports_aborts: false,
         });
         let read = |index: usize| Wanted {
             owner: Owner::of_lane(index),

@@ -16,9 +16,6 @@ use crate::config::{Patience, Timers};
 /// them.
 const BULK: usize = 8 << 10;
 
-/// A nonce that no recovery has, because theirs begin with the time of day.
-const COMPARING: u64 = 0;
-
 impl Hosted for Convergent {
     type Observer = CellObserver;
 
@@ -73,15 +70,13 @@ impl Hosted for Convergent {
         self.repeat(me, replica, saved)
     }
 
-    /// A peer treats it like a late copy of the first message of a recovery, and the state machine
-    /// ignores the answer.
     fn state_request(&self) -> Option<Message> {
-        self.can_recover().then_some(Message::Recover { nonce: COMPARING, told: None })
+        self.can_recover().then_some(Message::Inspect)
     }
 
     fn state_in(message: &Message) -> Option<&Told> {
-        let Message::Recovered { nonce: COMPARING, told } = message else { return None };
-        told.as_ref()
+        let Message::Inspected(told) = message else { return None };
+        Some(told)
     }
 
     fn reconciles(&self, replica: &Replica, peer: ReplicaId, state: &Told) -> bool {
@@ -108,13 +103,9 @@ impl Hosted for Convergent {
     fn is_bulky(message: &Message) -> bool {
         match message {
             Message::Events(events) => bytes_of(events) > BULK,
-            Message::Have(_)
-            | Message::Want(_)
-            | Message::Recover { told: None, .. }
-            | Message::Recovered { told: None, .. } => false,
-            Message::State(_)
-            | Message::Recover { told: Some(_), .. }
-            | Message::Recovered { told: Some(_), .. } => true,
+            Message::Have(_) | Message::Want(_) | Message::Inspect => false,
+            Message::State(_) | Message::Relay(_) | Message::Inspected(_) => true,
+            Message::Recovery(message) => message.state().is_some(),
         }
     }
 
@@ -149,11 +140,12 @@ impl Hosted for Convergent {
                     && events.iter().all(|event| plausible.event(event))
             }
             Message::Have(context) => plausible.context(context),
-            Message::State(told) => plausible.told(told),
-            Message::Want(want) => plausible.want(want),
-            Message::Recover { nonce: _, told } | Message::Recovered { nonce: _, told } => {
-                told.as_ref().is_none_or(|told| plausible.told(told))
+            Message::State(told) | Message::Relay(told) | Message::Inspected(told) => {
+                plausible.told(told)
             }
+            Message::Want(want) => plausible.want(want),
+            Message::Recovery(message) => message.state().is_none_or(|told| plausible.told(told)),
+            Message::Inspect => true,
         }
     }
 
@@ -163,6 +155,7 @@ impl Hosted for Convergent {
             coordination: Coordination::Keeper,
             guaranteed_followers: 0,
             reads_compete: false,
+            reports_aborts: false,
         }
     }
 
@@ -182,7 +175,7 @@ impl Hosted for Convergent {
             keys: observer.shown,
             cells: durable.cells.len(),
             erased: observer.erased,
-            tombstones: durable.tombstones(),
+            tombstones: durable.removed.len(),
             delivered: reached(&durable.delivered),
             seen: reached(&durable.seen),
             early: replica.waiting.len(),
@@ -201,9 +194,9 @@ impl Hosted for Convergent {
 /// The sender's state in a message, if it has one.
 const fn state_in(message: &mut Message) -> Option<&mut Told> {
     match message {
-        Message::State(told) => Some(told),
-        Message::Recover { told, .. } | Message::Recovered { told, .. } => told.as_mut(),
-        Message::Events(_) | Message::Have(_) | Message::Want(_) => None,
+        Message::State(told) | Message::Relay(told) | Message::Inspected(told) => Some(told),
+        Message::Recovery(message) => message.state_mut(),
+        Message::Events(_) | Message::Have(_) | Message::Want(_) | Message::Inspect => None,
     }
 }
 

@@ -3,8 +3,7 @@
 
 use holdfast_models::multi_leader::convergent::Fork;
 use holdfast_models::multi_leader::home_region::{
-    Change, Durable, Entry, HomeRegion, Message, RELAY, ReadRule, Record, Replica, Stamp, Timer,
-    Told,
+    Change, Durable, Entry, HomeRegion, Message, ReadRule, Record, Replica, Stamp, Timer, Told,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{
@@ -77,9 +76,10 @@ impl Hosted for HomeRegion {
 
     fn is_bulky(message: &Message) -> bool {
         match message {
-            Message::Recover { told, .. } => told.is_some(),
-            Message::Recovered { nonce, told } => told.is_some() && *nonce != RELAY,
-            Message::Entries(_)
+            Message::Recovery(message) => message.state().is_some(),
+            Message::Relay(_) => true,
+            Message::AskRelay { .. }
+            | Message::Entries(_)
             | Message::Have { .. }
             | Message::Forward { .. }
             | Message::Answer { .. } => false,
@@ -126,8 +126,7 @@ impl Hosted for HomeRegion {
             let is_possible = match change {
                 Change::Put { .. } | Change::Keep(_) => true,
                 Change::Move { to, latest, answered } => {
-                    // Two further rows hold the generations of recoveries.
-                    let clients = usize::from(self.replicas) * CLIENTS_OF_A_REPLICA as usize + 2;
+                    let clients = usize::from(self.replicas) * CLIENTS_OF_A_REPLICA as usize;
                     let could_be_there = |(stamp, _): &(Stamp, _)| {
                         exists(stamp.home) && could_be(stamp.epoch) && stamp.time <= *time
                     };
@@ -150,9 +149,11 @@ impl Hosted for HomeRegion {
                 exists(*by) && could_be(*epoch) && self.admits(request).is_ok()
             }
             Message::Answer { reply, client: _ } => reply.token.0.0 < LATEST,
-            Message::Recover { nonce: _, told } | Message::Recovered { nonce: _, told } => {
-                told.as_ref().is_none_or(|told| is_plausible_state(told, self.replicas))
+            Message::Recovery(message) => {
+                message.state().is_none_or(|told| is_plausible_state(told, self.replicas))
             }
+            Message::Relay(told) => is_plausible_state(told, self.replicas),
+            Message::AskRelay { silent, applied: _ } => exists(*silent),
         }
     }
 
@@ -162,6 +163,7 @@ impl Hosted for HomeRegion {
             coordination: Coordination::Leader,
             guaranteed_followers: 0,
             reads_compete: false,
+            reports_aborts: false,
         }
     }
 
@@ -210,8 +212,10 @@ impl Hosted for HomeRegion {
 /// The sender's state in a message, if it has one.
 const fn state_in(message: &mut Message) -> Option<&mut Told> {
     match message {
-        Message::Recover { told, .. } | Message::Recovered { told, .. } => told.as_mut(),
-        Message::Entries(_)
+        Message::Recovery(message) => message.state_mut(),
+        Message::Relay(told) => Some(told),
+        Message::AskRelay { .. }
+        | Message::Entries(_)
         | Message::Have { .. }
         | Message::Forward { .. }
         | Message::Answer { .. } => None,
@@ -221,7 +225,7 @@ const fn state_in(message: &mut Message) -> Option<&mut Told> {
 /// Whether one of `replicas` regions could be in this state.
 fn is_plausible_state(told: &Told, replicas: u8) -> bool {
     let exists = |region: &ReplicaId| region.0 < replicas;
-    let Told { time, applied, closed, records, answered: _ } = told;
+    let Told { time, applied, closed, records, answered: _, .. } = told;
     *time < LATEST
         && applied.iter().chain(closed).all(|(region, count)| exists(region) && *count < LATEST)
         && records.iter().all(|(_, record)| {

@@ -47,7 +47,7 @@ fn messages() -> Vec<Message> {
         incarnations: [(ReplicaId(1), 4)].into(),
     };
     vec![
-        Message::Append { epoch, previous, entries: entries(), commit: position },
+        Message::Append { epoch, previous, entries: entries(), commit: position, incarnation },
         Message::Appended { epoch, position, incarnation },
         Message::NotAppended { epoch, resume: Some(position), incarnation },
         Message::Snapshot {
@@ -55,9 +55,10 @@ fn messages() -> Vec<Message> {
             snapshot,
             entries: entries().into_iter().collect(),
             commit: position,
+            incarnation,
         },
-        Message::RequestVote { epoch, last: previous },
-        Message::Vote { epoch, granted: true },
+        Message::RequestVote { epoch, last: previous, incarnation },
+        Message::Vote { epoch, granted: true, incarnation },
         Message::Confirm { epoch, round, asked_at },
         Message::Confirmed { epoch, round, asked_at },
         Message::Propose { version: 5, in_sync: members },
@@ -67,6 +68,9 @@ fn messages() -> Vec<Message> {
         Message::PreVote { epoch, last: previous },
         Message::PreVoted { epoch },
         Message::TakeOver { epoch, last: previous },
+        Message::NewerEpoch { epoch },
+        Message::Remind { epoch, position, incarnation },
+        Message::Readmit { epoch, position, incarnation },
     ]
 }
 
@@ -80,12 +84,12 @@ fn messages_are_laid_out_as_the_version_says() {
     };
     let found: Vec<_> = messages().iter().map(written).collect();
     let expected = [
-        ("append", 0x5670_9d53_0bd9_d2fe),
+        ("append", 0x09ce_54f0_0eb2_bcd4),
         ("appended", 0xc98c_6ee0_2df0_652d),
         ("not_appended", 0xbd4d_8188_b8c9_3c5c),
-        ("snapshot", 0x32eb_a753_5d1f_eb50),
-        ("request_vote", 0x3dd9_db75_4297_0651),
-        ("vote", 0xaf2d_ff19_bfd9_a6d8),
+        ("snapshot", 0x9782_a8fe_154d_f7e5),
+        ("request_vote", 0xa1a7_7d70_3ecf_09da),
+        ("vote", 0x7efa_d187_9de0_c53e),
         ("confirm", 0xc89e_7f74_ea53_1262),
         ("confirmed", 0x3904_59a1_0b8d_e3d7),
         ("propose", 0x0631_a7b0_feb2_651b),
@@ -95,6 +99,9 @@ fn messages_are_laid_out_as_the_version_says() {
         ("pre_vote", 0x3a21_8edd_b645_c7c7),
         ("pre_voted", 0xbb2c_dd68_bcf7_5281),
         ("take_over", 0xe618_3984_f850_627e),
+        ("newer_epoch", 0x167f_6385_6e58_ec76),
+        ("remind", 0x5676_9759_385b_1336),
+        ("readmit", 0x554d_a7d9_c0d5_4cbc),
     ];
     assert_eq!(found, expected, "{found:#x?}");
 }

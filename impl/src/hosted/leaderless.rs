@@ -12,8 +12,8 @@ use super::{
 };
 use crate::config::{Patience, Timers};
 
-/// A bound on updates of one register: at a million a second it is reached after nine years.
-const LATEST_UPDATE: u64 = 1 << 48;
+/// A bound on the counters of dots. After a recovery they begin at its nonce, which is near 2⁶¹.
+const LATEST_UPDATE: u64 = 1 << 63;
 
 /// The maximum number of gaps in the causal context that a client sends, since a write stores it.
 /// A key gets one gap for each period in which a coordinator's writes have reached no replica.
@@ -152,7 +152,12 @@ impl Hosted for Leaderless {
     /// update.
     fn service(&self) -> Service {
         let reads_compete = self.agreement != Agreement::Nothing;
-        Service { coordination: Coordination::Anyone, guaranteed_followers: 0, reads_compete }
+        Service {
+            coordination: Coordination::Anyone,
+            guaranteed_followers: 0,
+            reads_compete,
+            reports_aborts: false,
+        }
     }
 
     fn takes_siblings(&self) -> bool {

@@ -102,7 +102,12 @@ impl Hosted for Locking {
     /// acknowledgement every replica has applied the update, or is prepared to.
     fn service(&self) -> Service {
         let guaranteed_followers = usize::from(self.replicas).saturating_sub(1);
-        Service { coordination: Coordination::Leader, guaranteed_followers, reads_compete: false }
+        Service {
+            coordination: Coordination::Leader,
+            guaranteed_followers,
+            reads_compete: false,
+            reports_aborts: true,
+        }
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {

@@ -414,6 +414,9 @@ pub struct Service {
     pub guaranteed_followers: usize,
     /// Whether concurrent reads of a key make each other fail, as the ballots of Paxos do.
     pub reads_compete: bool,
+    /// Whether `Indeterminate` reports an abort, after which a retry is recognized and may succeed.
+    /// A leader with a log gives that answer only after a timeout.
+    pub reports_aborts: bool,
 }
 
 /// Which replicas answer requests, and where a client may retry one.

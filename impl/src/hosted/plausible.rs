@@ -12,6 +12,9 @@ use crate::bounds::is_given_out;
 /// A bound on updates of one replica: at a million a second it is reached after nine years.
 const LATEST_UPDATE: u64 = 1 << 48;
 
+/// A bound on generations, whose markers in contexts must stay within [`LATEST_UPDATE`].
+const LATEST_GENERATION: u64 = 1 << 47;
+
 /// A bound on timestamps: in microseconds it is the year 38,000.
 const LATEST_TIME: u64 = 1 << 60;
 
@@ -66,6 +69,10 @@ impl Plausible<'_> {
         match change {
             Change::Write(_) | Change::Include(_) => true,
             Change::Replace { beside, .. } => beside.iter().all(|dot| past.contains(*dot)),
+            Change::Clear { sums, beside, .. } => {
+                sums.keys().all(|replica| self.exists(*replica))
+                    && beside.iter().all(|dot| past.contains(*dot))
+            }
             Change::Add(_) => self.policy.counter != CounterRule::PerReplica,
             Change::Bring(_) => self.policy.counter == CounterRule::PerReplica,
             Change::Exclude { additions, .. } => additions.iter().all(|dot| past.contains(*dot)),
@@ -85,8 +92,14 @@ impl Plausible<'_> {
     }
 
     pub(super) fn told(self, told: &Told) -> bool {
-        let Told { delivered, time, cells, removed, answered } = told;
+        let Told { delivered, seen, time, cells, removed, answered, incarnations, generations } =
+            told;
         self.context(delivered)
+            && self.context(seen)
+            && generations.current.max(generations.proposed) <= LATEST_GENERATION
+            && incarnations
+                .iter()
+                .all(|it| self.exists(it.replica) && it.generation <= LATEST_GENERATION)
             && *time <= LATEST_TIME
             && cells.iter().all(|(_, cell)| self.cell(cell))
             && removed.iter().all(|(addition, by)| self.dot(*addition) && self.dot(*by))

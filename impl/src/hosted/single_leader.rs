@@ -162,7 +162,9 @@ impl Hosted for SingleLeader {
     }
 
     fn carried(message: &Message) -> Option<Carried> {
-        let Message::Append { epoch, previous, entries, commit: _ } = message else { return None };
+        let Message::Append { epoch, previous, entries, commit: _, .. } = message else {
+            return None;
+        };
         Some(Carried { epoch: *epoch, first: previous.position.next(), count: entries.len() })
     }
 
@@ -185,6 +187,9 @@ impl Hosted for SingleLeader {
             Message::Append { .. } | Message::Appended { .. } => self.ack == AckRule::Asynchronous,
             Message::NotAppended { .. }
             | Message::AppendedInDoubt { .. }
+            | Message::Remind { .. }
+            | Message::Readmit { .. }
+            | Message::NewerEpoch { .. }
             | Message::Snapshot { .. }
             | Message::RequestVote { .. }
             | Message::Vote { .. }
@@ -213,7 +218,12 @@ impl Hosted for SingleLeader {
 
     fn service(&self) -> Service {
         let guaranteed_followers = guaranteed_followers(self);
-        Service { coordination: Coordination::Leader, guaranteed_followers, reads_compete: false }
+        Service {
+            coordination: Coordination::Leader,
+            guaranteed_followers,
+            reads_compete: false,
+            reports_aborts: false,
+        }
     }
 
     fn can_serve(&self, participant: &Participant, heard: ReplicaSet) -> bool {

@@ -56,14 +56,14 @@ mod tests {
     fn a_token_stays_short_after_a_dot_that_never_arrives() {
         let dot = |(id, counter)| Dot { replica: ReplicaId(id), counter };
         let (key, others) = (Key::from("x"), [(0, 5), (1, 1), (1, 9), (2, 2), (2, 3)]);
-        for (last, longest) in [(4_000, 25_000), (100_000, 60)] {
+        for (last, longest) in [(16, 100), (100_000, 60)] {
             let dots = (7..=last).map(|counter| (0, counter)).chain(others);
             let context: Context = dots.map(dot).collect();
             let token = context_token(&key, &context);
             assert!(token.len() <= longest, "{}", token.len());
             assert_eq!(known_by(&key, &token), Ok(context));
         }
-        // The list of dots that 0.6.0 writes and reads.
+        // A short run is listed dot by dot.
         let short: Context = [(0, 1), (0, 3), (0, 4)].map(dot).into_iter().collect();
         assert!(context_token(&key, &short).ends_with("0100010200030004"));
     }

@@ -181,10 +181,9 @@ fn at(place: usize) -> Place {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_models::multi_leader::convergent::Incarnation;
     use holdfast_models::protocol::{Effects, Input, Protocol};
-    use holdfast_models::vocabulary::{
-        ClientId, Dot, ReplicaId, Request, RequestId, Timestamp, Token,
-    };
+    use holdfast_models::vocabulary::{ClientId, ReplicaId, Request, RequestId, Timestamp, Token};
     use proptest::prelude::*;
 
     use super::*;
@@ -290,8 +289,8 @@ mod tests {
         restored.0.clone_from(&node.0);
         one.insert(0, "lost ");
         node.sync(&mut one);
-        let dot = |counter| Dot { replica: ReplicaId(0), counter };
-        restored.0.durable.removed.insert(dot((1 << 47) + 100), dot(5));
+        let incarnation = Incarnation { replica: ReplicaId(0), generation: 100, first: 5 };
+        restored.0.durable.incarnations.insert(incarnation);
         restored.1 = node.1;
         restored.sync(&mut one);
         one.insert(4, "!");

@@ -139,7 +139,15 @@ impl Procedure {
                     !answers(operator, lost) && answers(operator, new)
                 };
                 let addition = step(Operation::AddReplica(new), &usual, &is_lost_needed)?;
-                let removal = step(Operation::RemoveReplica(lost), &usual, never)?;
+                // The addition has shown that enough members answer without a silent one.
+                let is_gone =
+                    |it: &mut dyn Operator| addition == Ending::Done && !answers(it, lost);
+                let removal = match step(Operation::RemoveReplica(lost), &usual, &is_gone)? {
+                    Ending::Done => Ending::Done,
+                    Ending::GaveWay => {
+                        step(Operation::RemoveReplica(lost), &usual.clone().forced(), never)?
+                    }
+                };
                 match addition {
                     Ending::Done => Ok(removal),
                     Ending::GaveWay => step(Operation::AddReplica(new), &usual, never),
@@ -247,8 +255,8 @@ fn explained(change: &Operation, outcome: &Outcome) -> String {
             "{outcome}. After adding {new}, too few members would be answering to commit a write: remove a lost member first"
         ),
         (Operation::RemoveReplica(member), Outcome::Refused(Refusal::Unavailable)) => format!(
-            "{outcome}. After removing {member}, too few members would be answering to commit a write: remove a lost member \
-             first, or see `kv leave --force`"
+            "{outcome}. After removing {member}, too few members would be answering to commit a write. Or {member} has not \
+             followed this leader, and may still be serving. Remove a lost member first, or see `kv leave --force`"
         ),
         _ => outcome.to_string(),
     }

@@ -8,7 +8,7 @@
 
 use std::time::Duration;
 
-use super::frame::{Frame, GREETING, NEVER_HEARD, OUTLIVED, Salt, UNDERSTOOD};
+use super::frame::{Frame, Salt};
 use super::header::Boot;
 use crate::lineage::{Lineage, Start};
 use crate::moment::Moment;
@@ -25,9 +25,8 @@ pub(super) struct Acquaintance {
     /// The latest boot in which the peer has reported how much its disk has synced. The peer has
     /// already been sent what this replica knew of the boot before that one.
     pub(super) heard: Option<Start>,
-    /// The greeting, or answer to a greeting, that the next flush sends. It is encoded as a
-    /// reserved transfer number, with an optional extra value.
-    note: Option<(u64, Option<u32>)>,
+    /// The greeting, or answer to a greeting, that the next flush sends.
+    note: Option<Frame<'static>>,
     pub(super) answer: Option<Answer>,
     inquiry: Option<Inquiry>,
     /// The boot whose inquiry the next flush answers, and the number of a later boot of that peer,
@@ -46,8 +45,6 @@ pub(super) struct Updates {
     pub(super) of_peer: u64,
     /// The number of this replica's own updates on its disk, unless that is not to be compared.
     pub(super) own: Option<u64>,
-    /// The number of this replica's updates that the peer has applied.
-    pub(super) own_at_peer: u64,
 }
 
 /// The peer's answer to a greeting. A peer that is itself starting reports nothing.
@@ -71,17 +68,18 @@ struct Inquiry {
 }
 
 impl Acquaintance {
-    pub(super) const fn greet(&mut self) {
-        self.note = Some((GREETING, None));
+    pub(super) fn greet(&mut self) {
+        self.note = Some(Frame::Greeting);
     }
 
     /// Answers a greeting. `was_known` says whether the peer has run before, and `later` is a
     /// higher boot number of that peer, if one is known.
     pub(super) fn answer_greeting(&mut self, was_known: bool, later: Option<u64>) {
-        let later =
-            later.max(self.heard.map(|heard| heard.count)).and_then(|start| start.try_into().ok());
-        self.note =
-            Some(if was_known { (OUTLIVED, later) } else { (UNDERSTOOD, Some(NEVER_HEARD)) });
+        let (boot, synced) = self.heard.map_or((0, 0), |heard| (heard.count, heard.synced));
+        let boot = boot.max(later.unwrap_or_default());
+        let answer =
+            if was_known { Frame::HeardBefore { boot, synced } } else { Frame::NeverHeard };
+        self.note = Some(answer);
     }
 
     /// Handles a peer's greeting. The peer is itself starting, so its greeting also counts as its
@@ -91,20 +89,13 @@ impl Acquaintance {
         self.answered();
     }
 
-    /// Handles a peer's answer that this replica has run before. `marks` has the peer's wire
-    /// version, followed by the latest boot number that the peer has seen from this replica, if it
-    /// knows that number.
-    pub(super) fn on_outlived(&mut self, marks: &[u32]) {
-        self.answered().outlived = Some(marks.get(1).map_or(0, |start| u64::from(*start)));
-    }
-
     pub(super) fn answered(&mut self) -> &mut Answer {
         self.answer.get_or_insert_default()
     }
 
     /// Makes the next flush send a datagram, so that the peer learns of this boot.
     pub(super) fn show_up(&mut self) {
-        self.note.get_or_insert((UNDERSTOOD, None));
+        self.note.get_or_insert(Frame::Hello);
     }
 
     /// The frame of a greeting or an answer, if one is due.
@@ -114,8 +105,7 @@ impl Acquaintance {
             inquiry.pause = (inquiry.pause * 2).min(LONGEST_INQUIRY_PAUSE);
             self.show_up();
         }
-        let (transfer, mark) = self.note.take()?;
-        Some(Frame::handshake(transfer, mark))
+        self.note.take()
     }
 
     pub(super) fn note_synced(&mut self, Boot { count, salt }: Boot, records: u64) {
@@ -153,17 +143,24 @@ impl Acquaintance {
 
     /// The frame of the answer to the peer's inquiry, if one is due.
     pub(super) fn take_known(&mut self) -> Option<Frame<'static>> {
-        self.inquirer.take().map(|(to, later)| Frame::Known { to, later, heard: self.heard })
+        let (heard, applied) = (self.heard, self.updates.of_peer);
+        self.inquirer.take().map(|(to, later)| Frame::Known { to, later, heard, applied })
     }
 
     /// Handles the peer's answer to the boot `me`.
-    pub(super) fn on_known(&mut self, me: Boot, later: Option<u64>, heard: Option<Start>) {
+    pub(super) fn on_known(
+        &mut self,
+        me: Boot,
+        later: Option<u64>,
+        heard: Option<Start>,
+        applied: u64,
+    ) {
         let Some(inquiry) = &mut self.inquiry else { return };
         let later = later.filter(|count| *count >= me.count);
         let lacking = heard.filter(|heard| inquiry.lineage.lacks(*heard));
         let lacking = lacking.or(later.map(|count| Start { count, salt: 0, synced: 0 }));
         // The boot that made those updates is unknown.
-        let is_behind = self.updates.own.is_some_and(|own| own < self.updates.own_at_peer);
+        let is_behind = self.updates.own.is_some_and(|own| own < applied);
         let lacking = lacking.or(is_behind.then_some(Start { count: 0, salt: 0, synced: 0 }));
         inquiry.lacking = inquiry.lacking.or(lacking);
         self.inquiry.take_if(|inquiry| inquiry.lacking.is_none());

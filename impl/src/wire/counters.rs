@@ -94,7 +94,7 @@ impl Dropped {
                 Some("a program that is not a replica sends to this address")
             }
             Self::Version => Some(
-                "a replica runs a release with another wire version: see the upgrade steps in CHANGELOG.md",
+                "a replica runs a release with another wire version. Stop all nodes, and start them all with the newer release: see the upgrade steps in CHANGELOG.md",
             ),
             Self::OtherCluster => Some("a replica of another cluster sends to this address"),
             Self::OtherConfiguration => Some(

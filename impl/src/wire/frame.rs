@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::header::{Boot, VERSION};
+use super::header::Boot;
 use crate::lineage::Start;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,9 +30,14 @@ pub(super) enum Frame<'a> {
     },
     /// The number of records that the sender's disk has synced. Later frames may depend on them.
     Synced(u64),
-    /// Part of the answer to a greeting: the last `Synced` number that the sender has seen from the
-    /// receiver.
-    HeardSynced(u64),
+    /// The answer to a greeting from a replica that has run before.
+    HeardBefore {
+        /// The highest boot number that the sender has seen from the receiver, or 0 if it has kept
+        /// none.
+        boot: u64,
+        /// The last `Synced` number that the sender has seen from the receiver.
+        synced: u64,
+    },
     /// The boot of the receiver that the sender knows. Any other boot ignores the datagram's
     /// messages.
     For(Salt),
@@ -44,6 +49,9 @@ pub(super) enum Frame<'a> {
         later: Option<u64>,
         /// The last boot of the receiver that has sent `Synced`, with the greatest such number.
         heard: Option<Start>,
+        /// The number of the receiver's updates that the sender has applied, up to the first gap.
+        /// It is 0 unless the sender is a convergent replica that is not recovering.
+        applied: u64,
     },
     /// A piece of a bundle: a long message that is a series of frames `Message`. Its fields are
     /// those of `Piece`.
@@ -58,9 +66,15 @@ pub(super) enum Frame<'a> {
         #[serde(serialize_with = "as_bytes")]
         bytes: &'a [u8],
     },
-    /// Part of the answer to an inquiry, before `Known`: the number of the receiver's updates that
-    /// the sender has applied.
-    Applied(u64),
+    /// The sender is starting, and asks for `HeardBefore` or `NeverHeard`.
+    Greeting,
+    /// The answer to a greeting from a replica that has sent no datagram with a boot number above
+    /// 0.
+    NeverHeard,
+    /// The sender asks for `Known`. Every datagram has this frame until the receiver has answered.
+    Inquiry,
+    /// The sender has nothing else to send, but wants the receiver to learn of its boot.
+    Hello,
 }
 
 /// The salt of a boot, little-endian.
@@ -73,28 +87,8 @@ impl Salt {
     }
 }
 
-/// A reserved transfer number, with which a replica announces its wire version.
-pub(super) const UNDERSTOOD: u64 = 0;
-
-/// The reserved transfer number of a greeting. The answers show the peers' configuration, and what
-/// they know of the sender's earlier boots.
-pub(super) const GREETING: u64 = u64::MAX;
-
-/// The reserved transfer number of the answer to a greeting from a replica that has run before. The
-/// highest known boot number follows the version.
-pub(super) const OUTLIVED: u64 = u64::MAX - 1;
-
-/// A flag next to the version, in the answer to a greeting from a replica that was never heard
-/// before. The version by itself would not identify such an answer, because other datagrams also
-/// carry it.
-pub(super) const NEVER_HEARD: u32 = u32::MAX;
-
-/// A flag next to the version, in every datagram of a replica whose inquiry has not been answered
-/// yet.
-pub(super) const INQUIRING: u32 = u32::MAX - 1;
-
-/// The maximum length of the content of `Known`, together with the frame `Applied` before it.
-pub(super) const KNOWN_LENGTH: usize = 61;
+/// The maximum length of the content of a frame of the handshake.
+pub(super) const HANDSHAKE_LENGTH: usize = 61;
 
 /// The maximum length of a frame without its content, together with the frames that begin every
 /// datagram.
@@ -109,16 +103,6 @@ fn as_bytes<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Erro
 }
 
 impl<'a> Frame<'a> {
-    /// A frame of the handshake, which has a reserved `transfer` number.
-    pub(super) fn handshake(transfer: u64, mark: Option<u32>) -> Self {
-        Self::Received { transfer, pieces: [VERSION.into()].into_iter().chain(mark).collect() }
-    }
-
-    /// Whether the frame says that its sender has this node's wire version.
-    pub(super) fn announces_version(&self) -> bool {
-        matches!(self, Self::Received { transfer: UNDERSTOOD, pieces } if pieces.first() == Some(&VERSION.into()))
-    }
-
     pub(super) fn write(&self, body: &mut Vec<u8>) {
         *body = postcard::to_extend(self, std::mem::take(body))
             .expect("a frame is plain data, and memory is all that writing it needs");

@@ -5,11 +5,7 @@ use holdfast_models::vocabulary::ReplicaId;
 use super::Dropped;
 
 /// The version of the layout of datagrams, frames and messages.
-pub(crate) const VERSION: u8 = 7;
-
-/// The version in the headers of release 0.7.0 until it has heard from the receiver. The first
-/// frame of such a datagram announces the version that its sender really has.
-pub(super) const UNANNOUNCED: u8 = 0;
+pub(crate) const VERSION: u8 = 8;
 
 /// The length of a header.
 pub const HEADER_LENGTH: usize = 48;
@@ -81,7 +77,7 @@ impl Header {
             return Err(Dropped::Foreign);
         }
         let version = datagram[4];
-        if ![VERSION, UNANNOUNCED].contains(&version) {
+        if version != VERSION {
             return Err(Dropped::Version);
         }
         let word = |index: usize| {

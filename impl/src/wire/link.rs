@@ -4,13 +4,10 @@ use std::collections::VecDeque;
 
 use holdfast_models::vocabulary::ReplicaId;
 
-use super::acquaintance::Acquaintance;
+use super::acquaintance::{Acquaintance, Answer};
 use super::arriving::Arriving;
-use super::frame::{
-    FRAME_OVERHEAD, Frame, GREETING, INQUIRING, KNOWN_LENGTH, NEVER_HEARD, OUTLIVED,
-    RECEIVED_AT_MOST, Salt, UNDERSTOOD,
-};
-use super::header::{Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, UNANNOUNCED};
+use super::frame::{FRAME_OVERHEAD, Frame, HANDSHAKE_LENGTH, RECEIVED_AT_MOST, Salt};
+use super::header::{Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH};
 use super::keys::Key;
 use super::transfer::Leaving;
 use super::window::ReplayWindow;
@@ -140,11 +137,10 @@ impl Link {
         let Ok(mut rest) = unseal(&key, header, datagram) else { return false };
         while let Some((frame, after)) = Frame::read(rest) {
             rest = after;
-            let Frame::Received { transfer, pieces } = frame else { continue };
             let later = self.boot().map(|boot| boot.count);
-            if transfer == GREETING {
+            if frame == Frame::Greeting {
                 self.acquaintance.answer_greeting(was_known, later);
-            } else if transfer == UNDERSTOOD && pieces.contains(&INQUIRING) {
+            } else if frame == Frame::Inquiry {
                 self.acquaintance.answer_inquiry(header.boot, later);
             }
         }
@@ -216,24 +212,20 @@ impl Link {
                     is_for_me = false;
                     acquaintance.show_up();
                 }
-                Frame::Known { to, later, heard } if to == Salt::of(me) => {
+                Frame::Known { to, later, heard, applied } if to == Salt::of(me) => {
                     // A boot keeps its salt when it raises its number, so the "later" boot that a
                     // peer reports may be the current one.
-                    acquaintance.on_known(me, later.filter(|_| !knows_me), heard);
+                    acquaintance.on_known(me, later.filter(|_| !knows_me), heard, applied);
                 }
-                Frame::Received { transfer: GREETING, .. } => acquaintance.on_greeting(was_known),
-                Frame::Received { transfer: OUTLIVED, pieces } => acquaintance.on_outlived(&pieces),
-                Frame::Received { transfer: UNDERSTOOD, pieces } => {
-                    if pieces.contains(&NEVER_HEARD) {
-                        acquaintance.answered();
-                    }
-                    if pieces.contains(&INQUIRING) {
-                        is_inquiring = true;
-                        acquaintance.answer_inquiry(header.boot, None);
-                    }
+                Frame::Greeting => acquaintance.on_greeting(was_known),
+                Frame::HeardBefore { boot, synced } => {
+                    *acquaintance.answered() = Answer { outlived: Some(boot), synced };
                 }
-                Frame::Applied(count) => acquaintance.updates.own_at_peer = count,
-                Frame::HeardSynced(records) => acquaintance.answered().synced = records,
+                Frame::NeverHeard => _ = acquaintance.answered(),
+                Frame::Inquiry => {
+                    is_inquiring = true;
+                    acquaintance.answer_inquiry(header.boot, None);
+                }
                 Frame::Synced(records) => acquaintance.note_synced(header.boot, records),
                 Frame::Message(bytes) if is_open => delivered.push((header.from, bytes.to_vec())),
                 Frame::Piece { transfer, index, count, bytes } if is_open => {
@@ -246,7 +238,8 @@ impl Link {
                 Frame::Received { transfer, pieces } if is_for_me => {
                     leaving.received(transfer, &pieces, now);
                 }
-                Frame::Known { .. }
+                Frame::Hello
+                | Frame::Known { .. }
                 | Frame::Message(_)
                 | Frame::Piece { .. }
                 | Frame::Bundled { .. }
@@ -277,30 +270,9 @@ impl Link {
                 }
             }
         }
-        if let Some(known) = self.acquaintance.take_known() {
-            let applied = self.acquaintance.updates.of_peer;
-            if applied > 0 {
-                // With room for the next frame: an answer arrives whole or not at all.
-                self.pack(
-                    &Frame::Applied(applied),
-                    KNOWN_LENGTH,
-                    template,
-                    &mut datagram,
-                    &mut transmit,
-                );
-                known.write(&mut datagram);
-            } else {
-                self.pack(&known, KNOWN_LENGTH, template, &mut datagram, &mut transmit);
-            }
-        }
-        if let Some(note) = self.acquaintance.take_note(now) {
-            let is_answer = matches!(note, Frame::Received { transfer: OUTLIVED, .. });
-            // With room for the next frame: an answer arrives whole or not at all.
-            self.pack(&note, 20 + FRAME_OVERHEAD, template, &mut datagram, &mut transmit);
-            if is_answer {
-                let synced = self.acquaintance.heard.map_or(0, |heard| heard.synced);
-                Frame::HeardSynced(synced).write(&mut datagram);
-            }
+        let handshake = [self.acquaintance.take_known(), self.acquaintance.take_note(now)];
+        for frame in handshake.into_iter().flatten() {
+            self.pack(&frame, HANDSHAKE_LENGTH, template, &mut datagram, &mut transmit);
         }
         while let Some(message) = self.waiting.pop_front() {
             let frame = Frame::Message(&message);
@@ -335,7 +307,7 @@ impl Link {
         self.preamble.clear();
         let is_inquiring = self.acquaintance.inquires_at().is_some();
         if is_inquiring {
-            Frame::handshake(UNDERSTOOD, Some(INQUIRING)).write(&mut self.preamble);
+            Frame::Inquiry.write(&mut self.preamble);
         }
         if let Some(boot) = self.boot().filter(|_| self.is_bound) {
             Frame::For(Salt::of(boot)).write(&mut self.preamble);
@@ -377,9 +349,7 @@ impl Link {
     }
 }
 
-/// The body of a datagram, if it is authentic and its sender has this node's wire version.
+/// The body of a datagram, if it is authentic.
 fn unseal<'a>(key: &Key, header: &Header, datagram: &'a mut [u8]) -> Result<&'a [u8], Dropped> {
-    let body = key.open(header.sequence, datagram).ok_or(Dropped::Forged)?;
-    let announces = || Frame::read(body).is_some_and(|(first, _)| first.announces_version());
-    if header.version == UNANNOUNCED && !announces() { Err(Dropped::Version) } else { Ok(body) }
+    key.open(header.sequence, datagram).ok_or(Dropped::Forged)
 }

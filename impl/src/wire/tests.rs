@@ -186,18 +186,12 @@ fn converse(zero: &mut Wire, one: &mut Wire) {
     }
 }
 
-/// Releases up to 0.7.0 begin with version 0 in the header, and announce their own in a frame.
+/// Release 0.7.0 writes 0 into the header until it has heard from the receiver.
 #[test]
 fn a_peer_is_heard_only_if_it_has_the_same_version() {
-    const HELLO: &[u8] = &[0, 2, b'h', b'i'];
-    let announcing = |version: u8| [&[2, 0, 1, version], HELLO].concat();
-    for (version, body, expected) in [
-        (VERSION, HELLO.to_vec(), Ok(1)),
-        (0, announcing(VERSION), Ok(1)),
-        (0, announcing(VERSION - 1), Err(Dropped::Version)),
-        (0, HELLO.to_vec(), Err(Dropped::Version)),
-        (VERSION - 1, announcing(VERSION), Err(Dropped::Version)),
-    ] {
+    let body = [0, 2, b'h', b'i'];
+    let refused = [0, VERSION - 1, VERSION + 1].map(|version| (version, Err(Dropped::Version)));
+    for (version, expected) in refused.into_iter().chain([(VERSION, Ok(1))]) {
         let header = Header { version, sequence: 1, ..identity(0, BOOT).header(ReplicaId(1)) };
         let (mut one, datagram) = (wire(1), seal_with(&header, &Secret([1; 32]), &body));
         assert_eq!(open(&mut one, &datagram).map(|all| all.len()), expected, "{version} {body:?}");

@@ -35,12 +35,12 @@ fn replying<T>(
 }
 
 /// A cluster whose leader answers nothing itself, and the possible first request numbers.
-fn with_a_silent_leader(transacts: bool, followers: usize) -> (Three, Vec<RequestId>) {
+fn with_a_silent_leader(reports_aborts: bool) -> (Three, Vec<RequestId>) {
     let second = || SystemTime::now().duration_since(UNIX_EPOCH).expect("it is later").as_secs();
     let before = second();
     let three = Three::with(SingleLeader::majority(3), |config| {
-        (config.deadline, config.transacts) = (PATIENCE, transacts);
-        config.service.guaranteed_followers = followers;
+        (config.deadline, config.transacts) = (PATIENCE, false);
+        config.service.reports_aborts = reports_aborts;
     });
     three.cluster.silence(0);
     // The first request number of a client id in the first boot. The number contains the boot time
@@ -51,7 +51,7 @@ fn with_a_silent_leader(transacts: bool, followers: usize) -> (Three, Vec<Reques
 
 #[test]
 fn a_reply_reaches_its_client_from_any_replica() {
-    let (three, requests) = with_a_silent_leader(false, 1);
+    let (three, requests) = with_a_silent_leader(true);
     let done = || (&requests[..], Outcome::Done);
     for node in 0..3 {
         let mut wire = three.connect(node);
@@ -73,15 +73,13 @@ fn a_follower_gets_answers_although_the_leader_knows_only_its_old_port() {
     assert_eq!(three.connect(1).ask("SET x 1"), "+OK");
 }
 
-/// The gateway is configured as for locking, for a log, and for a user's own protocol.
+/// The gateway is configured as for locking, and as for the other protocols.
 #[test]
 fn native_clients_get_an_abort_as_the_refusal_that_they_retry() {
-    for (transacts, followers, expected) in [
-        (false, 2, Outcome::Refused(Refusal::Locked)),
-        (true, 1, Outcome::Indeterminate),
-        (false, 0, Outcome::Indeterminate),
-    ] {
-        let (three, requests) = with_a_silent_leader(transacts, followers);
+    for (reports_aborts, expected) in
+        [(true, Outcome::Refused(Refusal::Locked)), (false, Outcome::Indeterminate)]
+    {
+        let (three, requests) = with_a_silent_leader(reports_aborts);
         let mut native = three.cluster.client();
         let ask = || native.ask_once(ReplicaId(0), write("x", "1"), PATIENCE);
         let client = ClientId(OWN_CLIENTS.into());

@@ -87,7 +87,7 @@ fn a_live_member_is_not_removed_while_another_one_is_lost() {
     processes.wait("the leader says why it refuses", |of| {
         let (code, said) = of.kv(&["--deadline", "3000", "leave", &live.to_string()]);
         assert_eq!(code, Some(1), "{said}");
-        said.contains("remove a lost member first")
+        said.contains("Remove a lost member first")
     });
     assert_eq!(processes.ask_again(leader, &["SET", "x", "1"]), "+OK");
     processes.wait("the lost one leaves", |of| of.kv(&["leave", &lost.to_string()]).0 == Some(0));

@@ -88,7 +88,7 @@ fn admin_pages_report_the_state_of_a_replica() {
         let (_, metrics) = page("/metrics");
         metrics.contains("reason=\"too_short\"} 1")
             && metrics.contains("reason=\"too_long\"} 1")
-            && metrics.contains("reason=\"other_cluster\"} 1")
+            && metrics.contains("reason=\"version\"} 1")
     });
 }
 

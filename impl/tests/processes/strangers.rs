@@ -9,6 +9,7 @@ use holdfast_node::config::Keys;
 use holdfast_node::moment::Moment;
 use holdfast_node::wire::{Boot, Dropped, Identity, REPLAY_WINDOW, Wire};
 
+use crate::formats::PLAIN;
 use crate::processes::cluster::{LIMIT, Processes};
 use crate::support::uninterrupted;
 
@@ -57,7 +58,8 @@ fn datagrams(processes: &Processes) -> Vec<(Vec<u8>, Dropped)> {
     let with = |at: usize, byte: u8| [&first[..at], &[byte], &first[at + 1..]].concat();
     let position = LogPosition(u64::MAX);
     let boast = Message::Appended { epoch: Epoch(1), position, incarnation: 0 };
-    let boast = one.says(&postcard::to_stdvec(&boast).expect("it is plain data")).remove(0);
+    let boast =
+        one.says(&postcard::to_stdvec(&(PLAIN, boast)).expect("it is plain data")).remove(0);
     let mut datagrams = vec![
         (b"hello".to_vec(), Dropped::TooShort),
         (vec![0; 65_200], Dropped::TooLong),

@@ -20,6 +20,8 @@
 //! | `inspection/` | the fields of a protocol's values, for traces and reports | [`Description`] |
 //! | `erased/` | one protocol type that stands in for all, so that the tools are compiled once | `Erased` |
 
+#[doc(hidden)]
+pub mod recovery;
 mod clients;
 pub mod erased;
 mod faults;

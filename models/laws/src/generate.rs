@@ -6,6 +6,7 @@
 use std::fmt::Debug;
 
 use holdfast_contract::protocol::Choices;
+use holdfast_contract::recovery::{Attempt, RecoveryMessage, Round};
 use holdfast_contract::vocabulary::{
     Author, ClientId, Context, Dot, Edit, Executed, Key, LogPosition, Operation, Outcome, Place,
     ReplicaId, Request, RequestId, Terms, Token, Value,
@@ -131,4 +132,27 @@ pub fn requests() -> impl Strategy<Value = Request> {
 /// One of the values of a policy.
 pub fn choice<T: Choices + Debug>() -> impl Strategy<Value = T> {
     select(T::CHOICES).prop_map(|(_, value)| value)
+}
+
+/// Every message of the recovery in three rounds, with any of these `states`.
+pub fn recovery_messages<S: Clone + Debug>(
+    states: impl Strategy<Value = S>,
+) -> impl Strategy<Value = RecoveryMessage<S>> {
+    let attempts =
+        (numbers(), 0..3_u64).prop_map(|(nonce, proposals)| Attempt { nonce, proposals });
+    let rounds = prop_oneof![
+        Just(Round::Announce),
+        numbers().prop_map(Round::Propose),
+        Just(Round::Confirm)
+    ];
+    (0..6, attempts, rounds, numbers(), states).prop_map(|(kind, attempt, round, number, state)| {
+        match kind {
+            0 => RecoveryMessage::Announce(attempt),
+            1 => RecoveryMessage::Offer(attempt, state),
+            2 => RecoveryMessage::Announcing(attempt, number),
+            3 => RecoveryMessage::Share(attempt, round, state),
+            4 => RecoveryMessage::Stored(attempt, round),
+            _ => RecoveryMessage::Lacking(attempt, round, state),
+        }
+    })
 }

@@ -42,6 +42,8 @@ struct Update<'a> {
     is_certain: bool,
     /// The replica that answered, if that is known.
     replica: Option<ReplicaId>,
+    /// Whether it resets only the additions that its replica has applied.
+    is_local: bool,
 }
 
 /// The keys that clients have tried to update.
@@ -64,7 +66,18 @@ pub fn missing_update<'a>(
     key: &Key,
     versions: &[Outcome],
 ) -> Option<&'a Record> {
-    missing_among(history, key, versions, |_| true)
+    missing_among(history, key, (versions, false), |_| true)
+}
+
+/// Like [`missing_update`], for counters whose deletion removes only the additions that its replica
+/// has applied. An earlier addition at another replica may then remain.
+#[must_use]
+pub fn missing_despite_local_resets<'a>(
+    history: &'a History,
+    key: &Key,
+    versions: &[Outcome],
+) -> Option<&'a Record> {
+    missing_among(history, key, (versions, true), |_| true)
 }
 
 /// Whether `versions` show every acknowledged update of `key` even if no unanswered update has
@@ -77,20 +90,21 @@ pub fn shows_only_acknowledged(history: &History, key: &Key, versions: &[Outcome
             && versions.contains(&Outcome::Found(None))
     };
     !history.operations().any(|(_, it)| may_be_shown(it))
-        && missing_among(history, key, versions, |it| it.returned.is_some()).is_none()
+        && missing_among(history, key, (versions, false), |it| it.returned.is_some()).is_none()
 }
 
 fn missing_among<'a>(
     history: &'a History,
     key: &Key,
-    versions: &[Outcome],
+    (versions, is_local): (&[Outcome], bool),
     counts: impl Fn(&Record) -> bool,
 ) -> Option<&'a Record> {
     let versions = if versions.is_empty() { &[Outcome::Found(None)] } else { versions };
     let missing = |is_effective: fn(&Record) -> bool| {
         let records = history.operations();
         let records = records.filter(|(_, it)| !it.is_refused() && counts(it) && is_effective(it));
-        let updates: Vec<_> = records.flat_map(|it| updates(history, it, key)).collect();
+        let updates = records.flat_map(|it| updates(history, it, key));
+        let updates = Vec::from_iter(updates.map(|it| Update { is_local, ..it }));
         let missing = versions.iter().map(|it| missing_in(it, &updates));
         Some(missing.reduce(Option::and)??.record)
     };
@@ -196,18 +210,13 @@ fn values(answer: &Outcome) -> &[Value] {
 }
 
 fn missing_in<'u, 'a>(version: &Outcome, updates: &'u [Update<'a>]) -> Option<&'u Update<'a>> {
+    if matches!(version, Outcome::Siblings(_)) && mixes_types(updates) {
+        return missing_in_mixed(values(version), updates);
+    }
     let values = values(version);
     let elements = if let Outcome::Elements(elements) = version { &elements[..] } else { &[] };
-    // An addition that counts twice violates `exactly-once`, but is not lost. That explanation
-    // comes last, because it would also fit a counter whose reset was lost.
-    let is_current = |value| {
-        let optional = updates.iter().map(|it| Update { is_certain: false, ..it.clone() });
-        is_result(value, updates, Repeats::Never)
-            || is_result(value, updates, Repeats::Any)
-                && !is_result(value, &Vec::from_iter(optional), Repeats::Never)
-    };
-    let is_current =
-        values.iter().any(|it| is_current(Some(it))) || values.is_empty() && is_current(None);
+    let is_current = values.iter().any(|it| is_current(Some(it), updates))
+        || values.is_empty() && is_current(None, updates);
     let is_missing = |update: &&Update<'_>| match &update.effect {
         Effect::Put(_) | Effect::Add(_) => !is_current,
         Effect::Include(it) => !elements.contains(it) && !may_be_removed(update, it, updates),
@@ -217,6 +226,55 @@ fn missing_in<'u, 'a>(version: &Outcome, updates: &'u [Update<'a>]) -> Option<&'
     updates.iter().filter(|it| it.is_certain).filter(is_missing).max_by_key(|it| it.record.invoked)
 }
 
+/// Whether a register or counter with `value` has lost none of the `updates`.
+fn is_current(value: Option<&Value>, updates: &[Update<'_>]) -> bool {
+    // An addition that counts twice violates `exactly-once`, but is not lost. That explanation
+    // comes last, because it would also fit a counter whose reset was lost.
+    let optional = updates.iter().map(|it| Update { is_certain: false, ..it.clone() });
+    is_result(value, updates, Repeats::Never)
+        || is_result(value, updates, Repeats::Any)
+            && !is_result(value, &Vec::from_iter(optional), Repeats::Never)
+}
+
+/// Whether `updates` use their key for more than one of a register, a counter, a set and a text.
+fn mixes_types(updates: &[Update<'_>]) -> bool {
+    let types = updates.iter().filter_map(|it| match (&it.effect, &it.record.operation) {
+        (Effect::Put(Some(_)), _) => Some("register"),
+        (Effect::Add(_), _) => Some("counter"),
+        (Effect::Include(_), Operation::Edit { edit: Edit::Include(_), .. }) => Some("set"),
+        (Effect::Include(_), _) => Some("text"),
+        (Effect::Put(None) | Effect::Exclude(_) | Effect::Expire, _) => None,
+    });
+    types.collect::<BTreeSet<_>>().len() > 1
+}
+
+/// An update that is missing from `values`, which list the data of several types side by side. Each
+/// type is judged alone. A text is one value.
+fn missing_in_mixed<'u, 'a>(values: &[Value], updates: &'u [Update<'a>]) -> Option<&'u Update<'a>> {
+    let shows =
+        |fits: &dyn Fn(Option<&Value>) -> bool| values.iter().map(Some).chain([None]).any(fits);
+    let writes =
+        Vec::from_iter(updates.iter().filter(|it| matches!(it.effect, Effect::Put(_))).cloned());
+    // A write removes the additions that its replica has seen, which may be any of the earlier
+    // ones.
+    let may_be_cleared =
+        |addition: &Update<'_>| writes.iter().any(|it| !it.record.precedes(addition.record));
+    let additions = updates.iter().filter(|it| matches!(it.effect, Effect::Add(_)));
+    let additions = additions
+        .map(|it| Update { is_certain: it.is_certain && !may_be_cleared(it), ..it.clone() });
+    let additions = Vec::from_iter(additions);
+    let has = |element: &Value| {
+        let (element, length) = (element.as_bytes(), element.as_bytes().len());
+        length == 0 || values.iter().any(|it| it.as_bytes().windows(length).any(|it| it == element))
+    };
+    updates.iter().filter(|it| it.is_certain).find(|update| match &update.effect {
+        Effect::Put(_) => !shows(&|it| is_current(it, &writes)),
+        Effect::Add(_) => !shows(&|it| is_current(it, &additions)),
+        Effect::Include(it) => !has(it) && !may_be_removed(update, it, updates),
+        Effect::Exclude(_) | Effect::Expire => false,
+    })
+}
+
 /// Whether a register or counter can end with `value`: after a write that may be the last one, and
 /// the additions that may follow it.
 fn is_result(value: Option<&Value>, updates: &[Update<'_>], repeats: Repeats) -> bool {
@@ -224,26 +282,32 @@ fn is_result(value: Option<&Value>, updates: &[Update<'_>], repeats: Repeats) ->
         || updates.iter().filter(|it| it.is_certain && matches!(it.effect, Effect::Put(_)));
     let mut last_writes = updates.iter().filter_map(|last| match &last.effect {
         Effect::Put(_) if writes().any(|it| last.record.precedes(it.record)) => None,
-        Effect::Put(written) => Some((written.as_ref(), last.record.clone())),
-        Effect::Expire => Some((None, Record { returned: None, ..last.record.clone() })),
+        Effect::Put(written) => Some((written.as_ref(), last, last.record.clone())),
+        Effect::Expire => Some((None, last, Record { returned: None, ..last.record.clone() })),
         Effect::Add(_) | Effect::Include(_) | Effect::Exclude(_) => None,
     });
     writes().next().is_none() && is_sum(value, (None, None), updates, repeats)
-        || last_writes
-            .any(|(written, last)| is_sum(value, (written, Some(&last)), updates, repeats))
+        || last_writes.any(|(written, last, record)| {
+            let last = Update { record: &record, ..last.clone() };
+            is_sum(value, (written, Some(&last)), updates, repeats)
+        })
 }
 
 /// Whether `value` is `base` plus the additions after the `write` of `base`.
 fn is_sum(
     value: Option<&Value>,
-    (base, write): (Option<&Value>, Option<&Record>),
+    (base, write): (Option<&Value>, Option<&Update<'_>>),
     updates: &[Update<'_>],
     repeats: Repeats,
 ) -> bool {
     let additions = updates.iter().filter_map(|it| {
         let Effect::Add(amount) = it.effect else { return None };
-        let is_required = it.is_certain && write.is_none_or(|write| write.precedes(it.record));
-        let is_replaced = write.is_some_and(|write| it.record.precedes(write));
+        let is_required =
+            it.is_certain && write.is_none_or(|write| write.record.precedes(it.record));
+        let is_replaced = write.is_some_and(|write| {
+            let is_beside = it.replica.is_some() && it.replica == write.replica;
+            it.record.precedes(write.record) && (is_beside || !write.is_local)
+        });
         (!is_replaced || repeats == Repeats::IfLost).then_some((i128::from(amount), is_required))
     });
     let additions: Vec<_> = additions.collect();
@@ -297,7 +361,13 @@ fn updates<'a>(
     );
     let is_certain = record.is_acknowledged() && !is_unclear;
     let replica = history.details(id).and_then(|it| Some(it.answer?.replica));
-    effects.into_iter().map(move |effect| Update { record, effect, is_certain, replica })
+    effects.into_iter().map(move |effect| Update {
+        record,
+        effect,
+        is_certain,
+        replica,
+        is_local: false,
+    })
 }
 
 fn effects(record: &Record, key: &Key) -> Vec<Effect> {
@@ -340,6 +410,7 @@ mod tests {
 
     /// One client for each word, in turn: `=1` writes, `-` deletes, `+1` adds, `<a` includes and
     /// `>a` excludes. `!` deletes and finds nothing. A request with `?` gets no answer.
+    /// `~` deletes at another replica.
     fn history(words: &str) -> History {
         let mut history = History::detailed(words.len());
         for (client, word) in words.split(' ').enumerate() {
@@ -355,7 +426,8 @@ mod tests {
             let id = history.invoke_at(client, operation, 0);
             if !word.ends_with('?') {
                 let outcome = if kind == "!" { Outcome::Found(None) } else { Outcome::Done };
-                history.complete_at(id, outcome, 0, ReplicaId(0), Default::default());
+                let replica = ReplicaId((kind == "~").into());
+                history.complete_at(id, outcome, 0, replica, Default::default());
             }
         }
         history
@@ -390,6 +462,16 @@ mod tests {
             let is_lost = |it| missing_update(&history(words), &"x".into(), &[it]).is_some();
             assert_eq!([kept, lost].map(is_lost), [false, true], "{words}");
         }
+    }
+
+    #[test]
+    fn a_local_reset_may_keep_an_earlier_addition_but_drops_no_later_one() {
+        let is_lost = |(words, it): (&str, &str)| {
+            let versions = [Outcome::Found(Some(it.into()))];
+            missing_despite_local_resets(&history(words), &"x".into(), &versions).is_some()
+        };
+        assert_eq!(["1", "6", "5"].map(|it| is_lost(("+5 ~ +1", it))), [false, false, true]);
+        assert!(is_lost(("+5 - +1", "6")), "the replica had applied its own addition");
     }
 
     #[test]

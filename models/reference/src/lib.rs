@@ -42,7 +42,8 @@ use holdfast_contract::vocabulary::ReplicaId;
 
 use durability::Demand;
 pub use durability::{
-    missing_sibling, missing_unseen, missing_update, shows_only_acknowledged, updated_keys,
+    missing_despite_local_resets, missing_sibling, missing_unseen, missing_update,
+    shows_only_acknowledged, updated_keys,
 };
 pub use model::{Consistency, Freshness, Overwrites, Reference, Verdict, WrongAnswer};
 pub use register::is_special;

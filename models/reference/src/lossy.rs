@@ -2,7 +2,7 @@
 //! refused request has no effect.
 
 use holdfast_contract::consistency::History;
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, Timed, Value};
+use holdfast_contract::vocabulary::{Edit, Key, Operation, Outcome, Timed, Value};
 
 use crate::call::Call;
 use crate::durability::{Demand, can_show};
@@ -15,7 +15,7 @@ pub(crate) fn check(history: &History, calls: &[Call<'_>], demand: Demand) -> Ve
         let record = &history.sessions()[call.id.session][call.id.index];
         for (key, value) in seen(call).iter().filter(|(key, _)| !is_special(key)) {
             let answer = (record, key, value.as_ref());
-            if can_show(history, answer, demand) {
+            if can_show(history, answer, demand) || is_element(calls, call, value.as_ref()) {
                 continue;
             }
             return call.is_wrong(match demand {
@@ -32,6 +32,22 @@ pub(crate) fn check(history: &History, calls: &[Call<'_>], demand: Demand) -> Ve
         }
     }
     Verdict::Allowed
+}
+
+/// Whether `read` may show `value` as a sibling because its key is also a set or a text. A text is
+/// one value there.
+fn is_element(calls: &[Call<'_>], read: &Call<'_>, value: Option<&Value>) -> bool {
+    let brings = |call: &Call<'_>| match call.operation {
+        Operation::Edit { edit: Edit::Include(element), .. } => value == Some(element),
+        Operation::Edit { edit: Edit::Insert { element, .. }, .. } => {
+            value.is_some_and(|it| it.as_bytes().starts_with(element.as_bytes()))
+        }
+        _ => false,
+    };
+    let is_possible =
+        |it: &&Call<'_>| it.operation.key() == read.operation.key() && !read.precedes(it);
+    matches!(read.outcome, Some(Outcome::Siblings(_)))
+        && calls.iter().filter(is_possible).any(brings)
 }
 
 /// The keys and values that the answer to `call` reveals.

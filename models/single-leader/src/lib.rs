@@ -110,7 +110,6 @@ pub use config::safeguard::{Safeguard, Safeguards};
 pub use config::spelling;
 pub use config::validity::NeverAcknowledged;
 pub use machine::message::Message;
-pub use machine::recovery::lost_disk::REMINDER;
 pub use machine::recovery::saving::{Part, SAVING_ORDER};
 pub use machine::replay::Replayed;
 pub use machine::state::{

@@ -203,7 +203,7 @@ impl Specified for SingleLeader {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
-        self.runs_as_on_nodes(under)
+        self.safeguards == Safeguards::ALL
             && self.guarantees(guarantee, &under.for_limits(self.members))
             && !(guarantee == CONVERGENCE && self.leads_twice(under))
     }
@@ -243,13 +243,6 @@ impl Specified for SingleLeader {
 }
 
 impl SingleLeader {
-    /// Whether all safeguards are on, and the network does nothing that matters and that nodes
-    /// prevent. The scenario `without-bound-answers` shows what it could do.
-    fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
-        self.safeguards == Safeguards::ALL
-            && (under.fences_forgotten_messages() || self.needs_no_binding(under.faults().forgets))
-    }
-
     /// Whether a restored member of a pair can lead an epoch again (`pair-leads-an-epoch-twice`).
     /// That takes a message from or to its earlier start, which nodes drop once they know the next.
     fn leads_twice(&self, under: &Conditions) -> bool {
@@ -293,7 +286,7 @@ impl SingleLeader {
     /// Whether every leader continues the acknowledged updates of its predecessors.
     #[must_use]
     pub fn orders_updates(&self, under: &Conditions) -> bool {
-        self.runs_as_on_nodes(under) && !self.loses_commits(&under.for_limits(self.members))
+        self.safeguards == Safeguards::ALL && !self.loses_commits(&under.for_limits(self.members))
     }
 
     /// Whether all safeguards are on, and everything that a replica says is on a disk that keeps
@@ -384,7 +377,7 @@ impl SingleLeader {
         // `deaf-leader-renews-its-lease`.
         let mut faults = under.for_limits(self.members);
         faults.cut_links &= matches!(self.read, ReadRule::Lease { .. });
-        self.runs_as_on_nodes(under)
+        self.safeguards == Safeguards::ALL
             && self.guarantees(PROGRESS, &faults)
             && !self.elects_both(under)
     }

@@ -32,8 +32,10 @@ fn updates_are_merged_up_to_the_batch_and_the_size_limit() {
                 Message::Have(_)
                 | Message::State(_)
                 | Message::Want(_)
-                | Message::Recover { .. }
-                | Message::Recovered { .. } => panic!("{message:?}"),
+                | Message::Recovery(_)
+                | Message::Relay(_)
+                | Message::Inspect
+                | Message::Inspected(_) => panic!("{message:?}"),
             };
             messages.into_iter().flat_map(of).collect()
         };

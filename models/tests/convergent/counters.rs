@@ -126,7 +126,7 @@ fn a_register_is_no_counter_and_a_counter_no_register() {
     let mut one = Bench::start(Convergent::keeping_all(2), 1);
     assert_eq!(one.outcome(1, 1, add(1)), Outcome::Counted(1));
     assert_eq!(one.outcome(1, 2, write()), refused);
-    assert_eq!(one.outcome(1, 3, Operation::Delete { key: key() }), refused);
+    assert_eq!(one.outcome(1, 3, Operation::Take { key: key() }), refused);
 }
 
 #[test]

@@ -78,7 +78,7 @@ fn a_state_is_relayed_only_to_a_neighbour_that_can_get_an_update_in_no_other_way
         let have = Message::Have(Default::default());
         assert!(one.receive(2, have.clone()).send.is_empty());
         zero.write(1, 1);
-        one.receive(0, Message::Recover { nonce: 1, told: Some(zero.durable.told()) });
+        one.receive(0, Message::Relay(zero.durable.told()));
         assert_eq!(one.receive(2, have).send.len(), expected, "{topology:?}");
     }
 }

@@ -224,8 +224,7 @@ fn contexts_do_not_grow_with_the_number_of_writes() {
     one.outcome(&mut zero, read());
     assert_eq!(one.context, zero.replica.durable.delivered);
     for (place, letter) in (0..).zip(["a", "b", "c"]) {
-        other.context = Context::default();
-        other.outcome(&mut zero, Operation::Delete { key: key() });
+        other.outcome(&mut zero, Operation::Delete { key: "other".into() });
         one.outcome(&mut zero, Operation::Take { key: key() });
         assert_eq!(one.outcome(&mut zero, insert(place, letter)), Outcome::Done);
         assert!(!one.context.has_gaps(), "it knows all of the text: {}", one.context);

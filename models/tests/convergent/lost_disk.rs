@@ -3,12 +3,15 @@
 use super::bench::{Bench, Inspect, Updates, add, key, made};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::Protocol;
+use holdfast_contract::recovery::{Attempt, RecoveryMessage, Round};
 use holdfast_contract::vocabulary::{Author, ClientId, Outcome, Refusal, ReplicaId, RequestId};
 use holdfast_convergent::{
     Convergent, CounterRule, Delivery, Durable, Limit, Message, Propagation, Timer, Want,
 };
 
 const NONCE: u64 = 7;
+
+const ANNOUNCEMENT: Message = Message::Recovery(RecoveryMessage::Announce(Attempt::first(NONCE)));
 
 const THREE: Convergent = Convergent::keeping_all(3);
 
@@ -58,7 +61,7 @@ fn an_update_is_kept_for_a_replica_that_may_have_forgotten_it() {
     let event = one.write(1, 1);
     let have = || Message::Have([event.dot].into_iter().collect());
     one.receive(0, have());
-    one.receive(0, Message::Recover { nonce: NONCE, told: None });
+    one.receive(0, ANNOUNCEMENT);
     assert!(!one.known.contains_key(&ReplicaId(0)));
     one.receive(2, have());
     assert_eq!(one.applied(), [event.dot]);
@@ -75,7 +78,7 @@ fn waiting_updates_are_dropped_when_a_replica_recovers() {
     one.hear(0, &[&doubted]);
     one.hear(2, &[&other]);
     assert_eq!(one.waiting.len(), 2);
-    one.receive(0, Message::Recover { nonce: NONCE, told: None });
+    one.receive(0, ANNOUNCEMENT);
     assert!(one.waiting.is_empty(), "the other update may depend on an id that is reused");
 }
 
@@ -84,10 +87,10 @@ fn a_waiting_update_counts_once_if_a_shared_state_brings_its_predecessor() {
     let policy = Convergent { counter: CounterRule::Additions, ..THREE };
     let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
     zero.ask(1, 1, add(1));
-    let told = Some(zero.durable.told());
+    let told = zero.durable.told();
     let second = made(&zero.ask(1, 2, add(2)));
     one.hear(0, &[&second]);
-    one.receive(2, Message::Recover { nonce: NONCE, told });
+    one.receive(2, Message::Relay(told));
     one.hear(0, &[&second]);
     assert_eq!(one.value(), Some(3));
 }
@@ -100,7 +103,7 @@ fn a_duplicate_of_a_state_does_not_say_that_its_sender_has_the_shared_one() {
     network.in_flight.extend(states);
     network.deliver_if(|_, to, _| to == 0);
     let recovery = network.replicas[0].recovery;
-    assert!(recovery.is_sharing && recovery.answered.is_empty());
+    assert!(matches!(recovery.round, Round::Propose(_)) && recovery.answered.is_empty());
 }
 
 #[test]

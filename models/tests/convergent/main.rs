@@ -18,6 +18,7 @@ mod saved;
 mod sets;
 mod texts;
 mod totality;
+mod types;
 mod updates;
 
 mod coverage;

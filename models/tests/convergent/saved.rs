@@ -191,7 +191,7 @@ fn states_in_which_one_id_means_two_updates_merge_to_the_same() {
         ] {
             let [one, two] = scripts.map(|script| after(policy, &new(policy), 1, &script));
             let merge = |mut own: Replica, other: &Replica| {
-                let message = Message::Recover { nonce: 1, told: Some(other.durable.told()) };
+                let message = Message::Relay(other.durable.told());
                 let input = Input::Message { from: ME, message };
                 policy.step(ReplicaId(0), &mut own, Timestamp(0), input, &mut Effects::none());
                 own.durable.cells

@@ -102,7 +102,6 @@ fn a_set_is_no_register_and_no_counter() {
     let others = [
         add(1),
         Operation::Write { key: key(), value: value() },
-        Operation::Delete { key: key() },
         Operation::Take { key: key() },
         Operation::CompareAndSet { key: key(), expected: None, value: value() },
     ];
@@ -180,11 +179,8 @@ fn a_state_that_brings_a_removed_addition_ends_its_tombstone_and_adds_nothing() 
     let [mut zero, mut one, mut two] = [0, 1, 2].map(|id| Bench::start(policy, id));
     one.hear(0, &[&made(&zero.ask(1, 1, include("a")))]);
     two.hear(1, &[&made(&one.ask(2, 1, exclude("a")))]);
-    two.receive(
-        0,
-        Message::Recover { nonce: 1, told: Some(Bench::start(policy, 0).replica.durable.told()) },
-    );
+    two.receive(0, Message::Relay(Bench::start(policy, 0).replica.durable.told()));
     assert_eq!(two.replica.durable.removed.len(), 1);
-    two.receive(0, Message::Recover { nonce: 1, told: Some(zero.replica.durable.told()) });
+    two.receive(0, Message::Relay(zero.replica.durable.told()));
     assert_eq!((two.replica.durable.removed.len(), two.text()), (0, String::new()));
 }

@@ -145,7 +145,7 @@ fn a_text_is_neither_a_set_nor_a_number() {
     let refused = Outcome::Refused(Refusal::AnotherKind);
     assert_eq!(zero.outcome(1, 2, include("a")), refused);
     assert_eq!(zero.outcome(1, 3, add(1)), refused);
-    assert_eq!(zero.outcome(1, 4, Operation::Delete { key: key() }), refused);
+    assert_eq!(zero.outcome(1, 4, Operation::Take { key: key() }), refused);
 }
 
 /// An event at one of three replicas.

@@ -3,7 +3,7 @@
 
 use holdfast_laws::Laws;
 use holdfast_laws::generate::{
-    authors, choice, contents, contexts, dots, keys, numbers, replicas, values,
+    authors, choice, contents, contexts, dots, keys, numbers, recovery_messages, replicas, values,
 };
 use proptest::collection::vec;
 use proptest::option;
@@ -91,10 +91,10 @@ fn messages() -> impl Strategy<Value = Message> {
             Message::Want(Want { key, lacking, given, author })
         }),
         states().prop_map(Message::State),
-        (numbers(), option::of(states()))
-            .prop_map(|(nonce, told)| Message::Recover { nonce, told }),
-        (numbers(), option::of(states()))
-            .prop_map(|(nonce, told)| Message::Recovered { nonce, told }),
+        recovery_messages(states()).prop_map(Message::Recovery),
+        states().prop_map(Message::Relay),
+        states().prop_map(Message::Inspected),
+        Just(Message::Inspect),
     ]
 }
 
@@ -124,8 +124,10 @@ fn obsolete_messages_stay_obsolete() {
             Message::Events(_)
             | Message::Have(_)
             | Message::Want(_)
-            | Message::Recover { .. }
-            | Message::Recovered { .. } => true,
+            | Message::Recovery(_)
+            | Message::Relay(_)
+            | Message::Inspect
+            | Message::Inspected(_) => true,
             // Those that are made up here claim to know updates that they lack.
             Message::State(_) => false,
         }

@@ -62,8 +62,9 @@ pub(super) fn passed_on(effects: &Effects) -> Outcome {
         Message::Entries(_)
         | Message::Have { .. }
         | Message::Forward { .. }
-        | Message::Recover { .. }
-        | Message::Recovered { .. } => None,
+        | Message::Recovery(_)
+        | Message::Relay(_)
+        | Message::AskRelay { .. } => None,
     });
     let answers: Vec<_> = answers.collect();
     let [answer] = &answers[..] else { panic!("one answer: {effects:?}") };

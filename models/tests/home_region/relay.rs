@@ -3,8 +3,9 @@
 
 use super::bench::{Bench, add, number};
 use holdfast_contract::bench::{Network, receivers};
+use holdfast_contract::recovery::{Attempt, RecoveryMessage, Round};
 use holdfast_contract::vocabulary::ReplicaId;
-use holdfast_home_region::{Disaster, Durable, HomeRegion, Message, RELAY, Timer};
+use holdfast_home_region::{Disaster, Durable, HomeRegion, Message, Timer};
 
 const SILENCE: Timer = Timer::Silence(ReplicaId(2));
 
@@ -41,8 +42,8 @@ fn a_region_in_doubt_relays_nothing() {
 #[test]
 fn a_relay_that_lacks_entries_of_its_sender_gets_no_state_back() {
     let mut network = half_sent();
-    let told = Some(Durable::default().told());
-    let answer = network.replicas[1].receive(2, Message::Recover { nonce: RELAY, told });
+    let told = Durable::default().told();
+    let answer = network.replicas[1].receive(2, Message::Relay(told));
     assert_eq!(answer.send, []);
 }
 
@@ -64,10 +65,19 @@ fn two_regions_time_a_silence_only_to_take_over() {
 #[test]
 fn a_shared_state_that_lacks_entries_of_its_sender_is_not_taken_for_complete() {
     let mut network = half_sent();
-    let told = Some(Durable::default().told());
-    let answer =
-        network.replicas[1].receive(2, Message::Recover { nonce: 7, told }).send.remove(0).1;
+    let told = Durable::default().told();
+    let answer = network.replicas[1]
+        .receive(
+            2,
+            Message::Recovery(RecoveryMessage::Share(Attempt::first(7), Round::Confirm, told)),
+        )
+        .send
+        .remove(0)
+        .1;
     let mut whole = network.replicas[1].durable.told();
     whole.closed.insert(network.replicas[1].me, whole.time);
-    assert_eq!(answer, Message::Recovered { nonce: 7, told: Some(whole) });
+    assert_eq!(
+        answer,
+        Message::Recovery(RecoveryMessage::Lacking(Attempt::first(7), Round::Confirm, whole))
+    );
 }

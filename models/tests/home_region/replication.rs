@@ -86,7 +86,7 @@ fn stable_time_advances_only_when_all_earlier_entries_have_arrived() {
     copy.ask(1, 10, add("x", 1));
     assert_eq!(stable(&copy), 3, "the other may still make something earlier");
     copy.receive(0, have(0, 3, 9));
-    assert_eq!(stable(&copy), 4, "and this region may");
+    assert_eq!(stable(&copy), 9, "and this region has moved its own clock there");
 }
 
 #[test]

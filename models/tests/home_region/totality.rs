@@ -3,7 +3,7 @@
 
 use holdfast_laws::Laws;
 use holdfast_laws::generate::{
-    authors, choice, clients, contents, keys, numbers, replicas, requests,
+    authors, choice, clients, contents, keys, numbers, recovery_messages, replicas, requests,
 };
 use proptest::collection::{btree_map, vec};
 use proptest::option;
@@ -69,6 +69,7 @@ fn states() -> impl Strategy<Value = Told> {
             closed,
             records,
             answered,
+            generations: Default::default(),
         },
     )
 }
@@ -98,10 +99,12 @@ fn messages() -> impl Strategy<Value = Message> {
             client: author.client,
             reply: Reply::new(author.request, Outcome::Done),
         }),
-        (numbers(), option::of(states()))
-            .prop_map(|(nonce, told)| Message::Recover { nonce, told }),
-        (numbers(), option::of(states()))
-            .prop_map(|(nonce, told)| Message::Recovered { nonce, told }),
+        recovery_messages(states()).prop_map(Message::Recovery),
+        states().prop_map(Message::Relay),
+        (0..5_u8, numbers()).prop_map(|(id, applied)| Message::AskRelay {
+            silent: holdfast_contract::vocabulary::ReplicaId(id),
+            applied
+        }),
     ]
 }
 

@@ -47,7 +47,7 @@ impl Roles for Bench {
         bench.fire(Timer::Suspect);
         let epoch = bench.replica().durable.epoch;
         for voter in bench.replica().members.without(bench.me).iter() {
-            bench.receive(voter.0, Message::Vote { epoch, granted: true });
+            bench.receive(voter.0, Message::Vote { epoch, granted: true, incarnation: 0 });
         }
         assert!(matches!(bench.replica().role, Role::Leader(_)), "every member voted for it");
         bench

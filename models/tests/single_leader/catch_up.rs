@@ -18,7 +18,7 @@ const fn compacting(compact_after: u64) -> SingleLeader {
 fn snapshot(epoch: u64, epochs: &[u64], base: u64, commit: u64) -> Message {
     let (snapshot, log) = compacted(&MAJORITY, epochs, base);
     let entries = log.entries().clone();
-    Message::Snapshot { epoch: Epoch(epoch), snapshot, entries, commit: at(commit) }
+    Message::Snapshot { epoch: Epoch(epoch), snapshot, entries, commit: at(commit), incarnation: 0 }
 }
 
 /// Effects of a follower that acknowledges this position and changes nothing.

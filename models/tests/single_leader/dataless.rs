@@ -58,7 +58,7 @@ fn a_witness_tells_a_deposed_leader_its_epoch_when_it_times_out() {
         bench.receive(1, request_vote(2, mark(0, 0)));
         assert_eq!(bench.receive(0, append(1, mark(0, 0), &[], 0)).send, []);
         let effects = bench.fire(Timer::Suspect);
-        assert_eq!(effects.send, [0, 1].map(|id| to(id, vote(2, false))));
+        assert_eq!(effects.send, [0, 1].map(|id| to(id, Message::NewerEpoch { epoch: Epoch(2) })));
         assert_eq!(effects.arm, [Timer::Suspect]);
     }
 }
@@ -112,7 +112,7 @@ fn a_witness_keeps_only_the_end_of_a_snapshot() {
     let (snapshot, log) = compacted(&WITNESSED, &[1, 1], 1);
     let (epoch, entries) = (Epoch(1), log.entries().clone());
     let mut bench = Bench::start(WITNESSED, 2);
-    let sent = Message::Snapshot { epoch, snapshot, entries, commit: at(1) };
+    let sent = Message::Snapshot { epoch, snapshot, entries, commit: at(1), incarnation: 0 };
     assert_eq!(bench.receive(0, sent).send, [to(0, appended(1, 2))]);
     assert!(bench.epochs().is_empty());
 }

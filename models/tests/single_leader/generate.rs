@@ -154,7 +154,7 @@ fn messages() -> impl Strategy<Value = Message> {
     let asked_at = || numbers().prop_map(Timestamp);
     let replication = prop_oneof![
         3 => (epoch(), marks(), entries(), position()).prop_map(
-            |(epoch, previous, entries, commit)| Message::Append { epoch, previous, entries, commit }
+            |(epoch, previous, entries, commit)| Message::Append { epoch, previous, entries, commit, incarnation: 0 }
         ),
         2 => (epoch(), position(), numbers()).prop_map(
             |(epoch, position, incarnation)| Message::Appended { epoch, position, incarnation }
@@ -164,20 +164,35 @@ fn messages() -> impl Strategy<Value = Message> {
                 Message::AppendedInDoubt { epoch, position, incarnation, nonce }
             }
         ),
+        1 => (epoch(), position(), numbers()).prop_map(
+            |(epoch, position, incarnation)| Message::Remind { epoch, position, incarnation }
+        ),
+        1 => (epoch(), position(), numbers()).prop_map(
+            |(epoch, position, incarnation)| Message::Readmit { epoch, position, incarnation }
+        ),
+        1 => epoch().prop_map(|epoch| Message::NewerEpoch { epoch }),
         1 => (epoch(), option::of(position()), numbers()).prop_map(
             |(epoch, resume, incarnation)| Message::NotAppended { epoch, resume, incarnation }
         ),
         1 => (epoch(), snapshots(), entries(), position()).prop_map(
             |(epoch, snapshot, entries, commit)| {
                 let entries = entries.into_iter().collect();
-                Message::Snapshot { epoch, snapshot, entries, commit }
+                Message::Snapshot { epoch, snapshot, entries, commit, incarnation: 0 }
             }
         ),
     ];
     let leading =
         prop_oneof![
-            (epoch(), marks()).prop_map(|(epoch, last)| Message::RequestVote { epoch, last }),
-            (epoch(), any::<bool>()).prop_map(|(epoch, granted)| Message::Vote { epoch, granted }),
+            (epoch(), marks()).prop_map(|(epoch, last)| Message::RequestVote {
+                epoch,
+                last,
+                incarnation: 0
+            }),
+            (epoch(), any::<bool>()).prop_map(|(epoch, granted)| Message::Vote {
+                epoch,
+                granted,
+                incarnation: 0
+            }),
             (epoch(), marks()).prop_map(|(epoch, last)| Message::PreVote { epoch, last }),
             epoch().prop_map(|epoch| Message::PreVoted { epoch }),
             (epoch(), marks()).prop_map(|(epoch, last)| Message::TakeOver { epoch, last }),

@@ -67,7 +67,10 @@ fn a_replica_that_has_joined_and_is_leaving_may_lead_until_that_is_committed() {
     bench.receive(0, appended(2, 4));
     bench.receive(2, appended(2, 4));
     assert_eq!(bench.replica().role, Role::Follower);
-    assert_eq!(bench.fire(Timer::Suspect).send, [0, 2].map(|id| to(id, vote(2, false))));
+    assert_eq!(
+        bench.fire(Timer::Suspect).send,
+        [0, 2].map(|id| to(id, Message::NewerEpoch { epoch: Epoch(2) }))
+    );
 }
 
 #[test]
@@ -198,7 +201,9 @@ fn a_timeout_tells_the_epoch_to_every_replica_that_is_not_asked_for_its_vote() {
         let mut bench = Bench::start(WITH_A_SPARE, me);
         bench.receive(2, append(3, mark(0, 0), &[], 0));
         let sent = bench.fire(Timer::Suspect).send;
-        Vec::from_iter((0..4).filter(|id| sent.contains(&to(*id, vote(3, false)))))
+        Vec::from_iter(
+            (0..4).filter(|id| sent.contains(&to(*id, Message::NewerEpoch { epoch: Epoch(3) }))),
+        )
     };
     assert_eq!(told(1), [3]);
     assert_eq!(told(3), [0, 1, 2]);

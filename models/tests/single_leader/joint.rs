@@ -60,10 +60,10 @@ fn a_candidate_in_a_joint_change_needs_both_majorities() {
     bench.fire(Timer::Suspect);
     let epoch = Epoch(2);
     for voter in [3, 4] {
-        bench.receive(voter, Message::Vote { epoch, granted: true });
+        bench.receive(voter, Message::Vote { epoch, granted: true, incarnation: 0 });
     }
     assert_eq!(bench.replica().leader, None);
-    bench.receive(2, Message::Vote { epoch, granted: true });
+    bench.receive(2, Message::Vote { epoch, granted: true, incarnation: 0 });
     assert_eq!(bench.replica().leader, Some(ReplicaId(0)));
 }
 
@@ -83,7 +83,7 @@ fn a_new_leader_ends_a_joint_change_once_it_has_committed_an_entry_of_its_own() 
     let mut bench = informed(JOINTLY);
     bench.fire(Timer::Suspect);
     for voter in [2, 3] {
-        bench.receive(voter, Message::Vote { epoch: Epoch(2), granted: true });
+        bench.receive(voter, Message::Vote { epoch: Epoch(2), granted: true, incarnation: 0 });
     }
     assert_eq!(bench.replica().leader, Some(ReplicaId(1)));
     assert_eq!(bench.epochs(), [1, 1, 2]);

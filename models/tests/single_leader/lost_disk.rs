@@ -6,7 +6,6 @@ use super::messages::{append, appended_after, asked, at, mark, to, write, writte
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::{Persist, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, ReplicaSet};
-use holdfast_single_leader::REMINDER;
 use holdfast_single_leader::{
     AckRule, Election, Message, Participant, Rejoin, Remembered, Role, SingleLeader, Timer,
     Visibility,
@@ -45,10 +44,7 @@ fn a_candidate_that_learns_of_its_loss_does_not_promote_itself() {
         bench.fire(Timer::Suspect);
         if is_reminded {
             let (epoch, position) = (Epoch(1), at(1));
-            bench.receive(
-                0,
-                Message::AppendedInDoubt { epoch, position, incarnation: 0, nonce: REMINDER },
-            );
+            bench.receive(0, Message::Remind { epoch, position, incarnation: 0 });
         }
         bench.fire(Timer::Decide);
         assert_eq!(matches!(bench.replica().role, Role::Leader(_)), !is_reminded);
@@ -120,12 +116,7 @@ fn a_replica_in_doubt_grants_no_pre_vote() {
 }
 
 fn reminder(position: u64, incarnation: u64) -> Message {
-    Message::AppendedInDoubt {
-        epoch: Epoch(1),
-        position: at(position),
-        incarnation,
-        nonce: REMINDER,
-    }
+    Message::Remind { epoch: Epoch(1), position: at(position), incarnation }
 }
 
 #[test]
@@ -186,13 +177,7 @@ fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
     assert_eq!(doubt(IN_DOUBT, reminder(3, 0)), Some(1));
     assert_eq!(doubt(IN_DOUBT, reminder(0, NONCE)), Some(NONCE + 1));
     let (epoch, position) = (Epoch(0), at(3));
-    assert_eq!(
-        doubt(
-            IN_DOUBT,
-            Message::AppendedInDoubt { epoch, position, incarnation: 0, nonce: REMINDER }
-        ),
-        None
-    );
+    assert_eq!(doubt(IN_DOUBT, Message::Remind { epoch, position, incarnation: 0 }), None);
 }
 
 #[test]
@@ -207,7 +192,7 @@ fn a_reminded_replica_of_two_only_raises_its_incarnation() {
 /// Why the contract binds an answer to the start that asked. Replica 2 votes for replica 1. Both
 /// lose their disks and return, and the epoch is used again.
 #[test]
-fn a_vote_that_reaches_a_later_start_of_its_candidate_would_count_twice() {
+fn a_vote_does_not_count_for_a_later_incarnation_of_its_candidate() {
     let mut network =
         Network::start(SingleLeader { rejoin: Rejoin::InDoubt, ..SingleLeader::majority(5) });
     let first = network.replicas[1].disk.clone().expect("a replica persists its first state");
@@ -236,7 +221,7 @@ fn a_vote_that_reaches_a_later_start_of_its_candidate_would_count_twice() {
     assert_eq!(leaders(&network), [4]);
     network.in_flight.push_back(late);
     network.deliver_if(|_, _, message| matches!(message, Message::Vote { .. }));
-    assert_eq!(leaders(&network), [1, 4]);
+    assert_eq!(leaders(&network), [4]);
 }
 
 /// The others could never end its doubt. Its disk says so, too, or a later start among more members
@@ -281,7 +266,7 @@ fn only_raft_doubts_an_intact_disk() {
 
 /// The others cannot commit its recovery entry without it.
 #[test]
-fn a_synchronous_follower_counts_towards_its_own_recovery() {
+fn a_synchronous_follower_is_readmitted_without_a_commit() {
     let mut network = Network::start(SingleLeader { ack: AckRule::All, ..IN_DOUBT });
     let first = network.replicas[1].disk.clone().expect("a replica persists its first state");
     network.forget(1, &first, NONCE);

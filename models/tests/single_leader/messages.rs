@@ -48,7 +48,7 @@ pub(super) fn opened(epoch: u64) -> LogEntry {
 
 pub(super) fn append(epoch: u64, previous: LogMark, entries: &[LogEntry], commit: u64) -> Message {
     let (epoch, commit) = (Epoch(epoch), LogPosition(commit));
-    Message::Append { epoch, previous, entries: entries.to_vec(), commit }
+    Message::Append { epoch, previous, entries: entries.to_vec(), commit, incarnation: 0 }
 }
 
 pub(super) fn appended(epoch: u64, position: u64) -> Message {
@@ -65,11 +65,11 @@ pub(super) fn not_appended(epoch: u64, resume: Option<u64>) -> Message {
 }
 
 pub(super) fn request_vote(epoch: u64, last: LogMark) -> Message {
-    Message::RequestVote { epoch: Epoch(epoch), last }
+    Message::RequestVote { epoch: Epoch(epoch), last, incarnation: 0 }
 }
 
 pub(super) fn vote(epoch: u64, granted: bool) -> Message {
-    Message::Vote { epoch: Epoch(epoch), granted }
+    Message::Vote { epoch: Epoch(epoch), granted, incarnation: 0 }
 }
 
 pub(super) fn confirm(epoch: u64, round: u64, asked_at: u64) -> Message {

@@ -32,7 +32,13 @@ fn ignores(bench: &mut Bench, from: u8, message: Message) -> bool {
 
 fn snapshot(epoch: u64) -> Message {
     let snapshot = StateMachine::new(MAJORITY.members);
-    Message::Snapshot { epoch: Epoch(epoch), snapshot, entries: Sequence::default(), commit: at(0) }
+    Message::Snapshot {
+        epoch: Epoch(epoch),
+        snapshot,
+        entries: Sequence::default(),
+        commit: at(0),
+        incarnation: 0,
+    }
 }
 
 /// One message of every kind that belongs to an epoch.
@@ -263,8 +269,7 @@ fn no_answer_is_obsolete_to_a_leader_that_counts_them() {
 
 #[test]
 fn a_reminder_is_obsolete_only_where_a_log_keeps_what_it_has_acknowledged() {
-    let reminder =
-        Message::AppendedInDoubt { epoch: Epoch(1), position: at(1), incarnation: 0, nonce: 0 };
+    let reminder = Message::Remind { epoch: Epoch(1), position: at(1), incarnation: 0 };
     let truncates = SingleLeader { truncation: Truncation::HighWatermark, ..MAJORITY };
     let forgets = SingleLeader { ack_means: AckMeans::Received, ..MAJORITY };
     for (policy, is_ignored) in [(MAJORITY, true), (truncates, false), (forgets, false)] {

@@ -12,7 +12,7 @@ fn a_leader_resumes_no_earlier_than_the_followers_acknowledged_position() {
     let mut bench = Bench::leader(MAJORITY, 2);
     bench.receive(1, appended(1, 1));
     let Effects { send, .. } = bench.receive(1, not_appended(1, Some(0)));
-    assert!(matches!(send[..], [(_, Message::AppendedInDoubt { nonce: 0, .. })]), "{send:?}");
+    assert!(matches!(send[..], [(_, Message::Remind { .. })]), "{send:?}");
     let again = append(1, mark(1, 1), &[written(1, 2)], 1);
     assert_eq!(bench.receive(1, not_appended(1, Some(1))).send, [to(1, again)]);
 }

@@ -203,6 +203,10 @@ impl Sketch {
                 self.members.iter().filter(|id| ![self.server(), self.second()].contains(id)),
             );
             self.stages.push(Stage::Copy(self.second()));
+            // A leader that waits for all followers does not acknowledge that write, but this one.
+            if self.has_leader {
+                self.succeed(0);
+            }
             self.isolate(&holders[..majority]);
             self.send(1, self.server());
         }

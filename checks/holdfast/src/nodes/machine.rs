@@ -198,6 +198,7 @@ impl<P: Sendable> Hosted for AsNode<P> {
             coordination: Coordination::Leader,
             guaranteed_followers: 0,
             reads_compete: false,
+            reports_aborts: false,
         }
     }
 

@@ -12,9 +12,8 @@ use holdfast_cluster::{
 };
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::limits::DURABILITY;
-use holdfast_contract::vocabulary::ReplicaSet;
 
-use super::{Limits, remarks};
+use super::Limits;
 use crate::ask::{Workload, is_within, modifies};
 use crate::catalog::{Configuration, Entry, Family, family, select};
 use crate::error::Failure;
@@ -158,11 +157,9 @@ pub fn judge(
     // The answer says that it is not about updates that read first. Only additions can take effect
     // twice.
     let reads_first = configuration.modifies_in_steps() && modifies(entry.clients);
-    let mixes_types = remarks::one_type(&configuration).is_some()
-        && conditions.for_limits(ReplicaSet::EMPTY).mixed_types;
     let is_excluded = |name: &str| {
         let is_guarantee = Guarantee::called(name).is_some_and(|one| one != Guarantee::ExactlyOnce);
-        reads_first && (is_guarantee || name == DURABILITY) || mixes_types && name == DURABILITY
+        reads_first && (is_guarantee || name == DURABILITY)
     };
     // Where a setting gives a guarantee up, the answer says so, and names the counterexample.
     let is_qualified = |name: &str| configuration.gives_up().iter().any(|it| it.property == name);

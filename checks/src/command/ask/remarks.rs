@@ -33,14 +33,6 @@ pub(super) fn lasting_machines(configuration: &Configuration) -> Option<&'static
     (!is_tried("permanent-crashes") && !is_tried("amnesias")).then_some("That assumes that no machine is lost for good. To try such a loss, add --permanent-crashes 1.")
 }
 
-/// Convergent replicas keep a key's register, counter, set and text apart, and show one of them.
-pub(super) fn one_type(configuration: &Configuration) -> Option<&'static str> {
-    (configuration.family() == "multi-leader").then_some(
-        "That assumes that each key is used for one type of data. A counter, for example, hides a \
-         concurrent write to its key.",
-    )
-}
-
 /// A coordinator without a log remembers requests only in memory.
 pub(super) fn single_deliveries(configuration: &Configuration) -> Option<&'static str> {
     let is_tried = configuration.limits().iter().any(|it| it.flag == "network");

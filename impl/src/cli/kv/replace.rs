@@ -99,7 +99,7 @@ pub(crate) struct Leave {
     /// The id of the member to remove. Its node does not have to be running.
     member: u8,
     /// Removes the member even if no majority of the remaining members answers. Writes then stall
-    /// until such a majority is back.
+    /// until such a majority is back. Also removes a member that has never followed the leader.
     #[arg(long)]
     force: bool,
 }

@@ -1,28 +1,34 @@
 //! Defines the records with which the convergent (CRDT) protocol writes changes of its durable
 //! state to disk.
 
-use holdfast_models::encoding::last_field;
-use holdfast_models::multi_leader::convergent::{Answered, Cell, CellDifference, Durable, Event};
-use holdfast_models::vocabulary::{ClientId, Context, Dot, Key, Map};
-use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
-use super::Journal;
+use holdfast_models::multi_leader::convergent::{
+    Answered, Cell, CellDifference, Durable, Event, Incarnation,
+};
+use holdfast_models::recovery::{Attempt, Generations};
+use holdfast_models::vocabulary::{ClientId, Context, Dot, Key, Map};
+use serde::{Deserialize, Deserializer, Serialize};
+
 use super::entries::{Entries, entries, with};
+use super::{Journal, former};
 
 /// The difference between two durable states. It lists the changed and removed keys of each map,
 /// with only the changed part of each value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CellsChange {
-    taken: u64,
-    time: u64,
-    delivered: Option<Context>,
-    seen: Option<Context>,
-    cells: Vec<(Key, Option<CellDifference>)>,
-    removed: Entries<Dot, Dot>,
-    answered: Entries<ClientId, Answered>,
-    events: Entries<Dot, Event>,
-    #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    pub(super) taken: u64,
+    pub(super) time: u64,
+    pub(super) delivered: Option<Context>,
+    pub(super) seen: Option<Context>,
+    pub(super) cells: Vec<(Key, Option<CellDifference>)>,
+    pub(super) removed: Entries<Dot, Dot>,
+    pub(super) answered: Entries<ClientId, Answered>,
+    pub(super) events: Entries<Dot, Event>,
+    pub(super) incarnations: Option<BTreeSet<Incarnation>>,
+    /// The generations, if they have changed.
+    pub(super) generations: Option<Generations>,
+    pub(super) doubt: Option<Attempt>,
 }
 
 impl Journal for Durable {
@@ -43,13 +49,27 @@ impl Journal for Durable {
             removed: entries(&self.removed, &later.removed),
             answered: entries(&self.answered, &later.answered),
             events: entries(&self.events, &later.events),
+            incarnations: (self.incarnations != later.incarnations)
+                .then(|| later.incarnations.clone()),
+            generations: (self.generations != later.generations).then_some(later.generations),
             doubt: later.doubt,
         }
     }
 
     fn changed(self, change: CellsChange) -> Result<Self, String> {
-        let CellsChange { taken, time, delivered, seen, cells, removed, answered, events, doubt } =
-            change;
+        let CellsChange {
+            taken,
+            time,
+            delivered,
+            seen,
+            cells,
+            removed,
+            answered,
+            events,
+            incarnations,
+            generations,
+            doubt,
+        } = change;
         Ok(Self {
             taken,
             time,
@@ -59,8 +79,22 @@ impl Journal for Durable {
             removed: with(self.removed, removed),
             answered: with(self.answered, answered),
             events: with(self.events, events),
+            incarnations: incarnations.unwrap_or(self.incarnations),
+            generations: generations.unwrap_or(self.generations),
             doubt,
         })
+    }
+
+    fn former<'de, D: Deserializer<'de>>(bytes: D) -> Result<Self, D::Error> {
+        former::convergent::State::deserialize(bytes).map(Into::into)
+    }
+
+    fn former_change<'de, D: Deserializer<'de>>(bytes: D) -> Result<Self::Change, D::Error> {
+        former::convergent::Change::deserialize(bytes).map(Into::into)
+    }
+
+    fn migrated(self) -> Self {
+        former::convergent::migrated(self)
     }
 }
 

@@ -3,31 +3,32 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_models::encoding::last_field;
 use holdfast_models::multi_leader::home_region::{Answered, Durable, Entry, Record, Stamp};
+use holdfast_models::recovery::{Attempt, Generations};
 use holdfast_models::vocabulary::{ClientId, Key, ReplicaId};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
-use super::Journal;
 use super::entries::{Entries, entries, with};
+use super::{Journal, former};
 
 /// The difference between two durable states.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionChange {
-    time: u64,
-    applied: BTreeMap<ReplicaId, u64>,
-    closed: BTreeMap<ReplicaId, u64>,
-    records: Vec<(Key, RecordChange)>,
-    answered: Entries<ClientId, Answered>,
-    entries: Entries<u64, Entry>,
-    #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    pub(super) time: u64,
+    pub(super) applied: BTreeMap<ReplicaId, u64>,
+    pub(super) closed: BTreeMap<ReplicaId, u64>,
+    pub(super) records: Vec<(Key, RecordChange)>,
+    pub(super) answered: Entries<ClientId, Answered>,
+    pub(super) entries: Entries<u64, Entry>,
+    /// The generations, if they have changed.
+    pub(super) generations: Option<Generations>,
+    pub(super) doubt: Option<Attempt>,
 }
 
 /// The difference between two records of a key. The first two variants are encoded like the
 /// `Option` that 0.6.0 wrote.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-enum RecordChange {
+pub(super) enum RecordChange {
     Removed,
     Replaced(Record),
     /// `added` has only the new versions. Snapshot reads keep many while a region is down.
@@ -80,12 +81,14 @@ impl Journal for Durable {
             records: records.collect(),
             answered: entries(&self.answered, &later.answered),
             entries: entries(&self.entries, &later.entries),
+            generations: (self.generations != later.generations).then_some(later.generations),
             doubt: later.doubt,
         }
     }
 
     fn changed(self, change: RegionChange) -> Result<Self, String> {
-        let RegionChange { time, applied, closed, records, answered, entries, doubt } = change;
+        let RegionChange { time, applied, closed, records, answered, entries, generations, doubt } =
+            change;
         let mut all = self.records;
         for (key, change) in records {
             let record = change.applied_to(all.get(&key))?;
@@ -98,7 +101,20 @@ impl Journal for Durable {
             records: all,
             answered: with(self.answered, answered),
             entries: with(self.entries, entries),
+            generations: generations.unwrap_or(self.generations),
             doubt,
         })
+    }
+
+    fn former<'de, D: Deserializer<'de>>(bytes: D) -> Result<Self, D::Error> {
+        former::home_region::State::deserialize(bytes).map(Into::into)
+    }
+
+    fn former_change<'de, D: Deserializer<'de>>(bytes: D) -> Result<Self::Change, D::Error> {
+        former::home_region::Change::deserialize(bytes).map(Into::into)
+    }
+
+    fn migrated(self) -> Self {
+        former::home_region::migrated(self)
     }
 }

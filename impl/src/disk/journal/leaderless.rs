@@ -1,27 +1,26 @@
 //! Defines the records with which the leaderless protocol writes changes of its durable state to
 //! disk.
 
-use holdfast_models::encoding::last_field;
 use holdfast_models::leaderless::{Durable, Hint, Homes, Register};
 use holdfast_models::vocabulary::{Key, ReplicaSet, Version};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
-use super::Journal;
 use super::entries::{Entries, entries, with};
+use super::{Journal, former};
 
 /// The difference between two durable states. It lists the changed and removed keys of each map.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistersChange {
-    registers: Entries<Key, Register>,
-    hints: Entries<Hint, Register>,
-    issued: Entries<Key, u64>,
-    promised: Entries<Key, Version>,
-    clock: (u64, u64),
-    incarnation: u64,
-    homes: Homes,
-    unsettled: Option<ReplicaSet>,
-    #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    pub(super) registers: Entries<Key, Register>,
+    pub(super) hints: Entries<Hint, Register>,
+    pub(super) issued: Entries<Key, u64>,
+    pub(super) dot_base: u64,
+    pub(super) promised: Entries<Key, Version>,
+    pub(super) clock: (u64, u64),
+    pub(super) incarnation: u64,
+    pub(super) homes: Homes,
+    pub(super) unsettled: Option<ReplicaSet>,
+    pub(super) doubt: Option<u64>,
 }
 
 impl Journal for Durable {
@@ -32,6 +31,7 @@ impl Journal for Durable {
             registers: entries(&self.registers, &later.registers),
             hints: entries(&self.hints, &later.hints),
             issued: entries(&self.issued, &later.issued),
+            dot_base: later.dot_base,
             promised: entries(&self.promised, &later.promised),
             clock: later.clock,
             incarnation: later.incarnation,
@@ -46,6 +46,7 @@ impl Journal for Durable {
             registers,
             hints,
             issued,
+            dot_base,
             promised,
             clock,
             incarnation,
@@ -61,6 +62,7 @@ impl Journal for Durable {
             registers: with(self.registers, registers),
             hints: with(self.hints, hints),
             issued: with(self.issued, issued),
+            dot_base,
             promised: with(self.promised, promised),
             clock,
             incarnation,
@@ -68,5 +70,13 @@ impl Journal for Durable {
             unsettled,
             doubt,
         })
+    }
+
+    fn former<'de, D: Deserializer<'de>>(bytes: D) -> Result<Self, D::Error> {
+        former::leaderless::State::deserialize(bytes).map(Into::into)
+    }
+
+    fn former_change<'de, D: Deserializer<'de>>(bytes: D) -> Result<Self::Change, D::Error> {
+        former::leaderless::Change::deserialize(bytes).map(Into::into)
     }
 }

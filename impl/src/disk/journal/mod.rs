@@ -2,6 +2,7 @@
 
 mod convergent;
 mod entries;
+mod former;
 mod home_region;
 mod leaderless;
 mod locking;
@@ -10,9 +11,10 @@ mod single_leader;
 use std::fmt::Debug;
 
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 pub use convergent::CellsChange;
+pub(super) use former::{Former, FormerChange};
 pub use home_region::RegionChange;
 pub use leaderless::RegistersChange;
 pub use locking::LockChange;
@@ -34,6 +36,28 @@ pub trait Journal:
     /// # Errors
     /// With the reason, if `change` does not fit this state.
     fn changed(self, change: Self::Change) -> Result<Self, String>;
+
+    /// Decodes a state in the disk formats up to 4.
+    ///
+    /// # Errors
+    /// If it is malformed.
+    fn former<'de, D: Deserializer<'de>>(bytes: D) -> Result<Self, D::Error> {
+        Self::deserialize(bytes)
+    }
+
+    /// Decodes a change in the disk formats up to 4.
+    ///
+    /// # Errors
+    /// If it is malformed.
+    fn former_change<'de, D: Deserializer<'de>>(bytes: D) -> Result<Self::Change, D::Error> {
+        Self::Change::deserialize(bytes)
+    }
+
+    /// Completes the migration, after the last record in those formats has been applied.
+    #[must_use]
+    fn migrated(self) -> Self {
+        self
+    }
 }
 
 /// The content of one record.

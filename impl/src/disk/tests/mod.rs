@@ -4,6 +4,7 @@ mod decoding;
 mod evidence;
 mod faults;
 mod journals;
+mod migration;
 mod order;
 mod run;
 mod size;

@@ -3,18 +3,17 @@ use proptest::prelude::*;
 use serde::de::{DeserializeOwned, Deserializer};
 use serde::{Deserialize, Serialize};
 
-use crate::disk::files::{FLUSH_FORMAT, FORMAT, Head, LONG_FORMAT, encode, payload, snapshot_name};
+use crate::disk::files::{FORMAT, Head, encode, payload, snapshot_name};
 use crate::disk::record::write_record;
 use crate::disk::snapshot::{Checked, LENGTHS, Lengths, write};
 use crate::disk::{Disk, DiskError, DiskIdentity, FaultyDisk};
 
 const US: DiskIdentity = DiskIdentity { cluster: 1, replica: 2 };
 
-/// A snapshot file as written by earlier releases, which encoded the whole state in memory.
+/// A snapshot file for which the whole state was encoded in memory.
 fn made_whole(value: &impl Serialize, record: usize) -> Vec<u8> {
     let (mut content, value) = (Vec::new(), payload(value));
-    let format = if value.len() > record { LONG_FORMAT } else { FORMAT };
-    write_record(&mut content, 9, 0, &payload(&Head { format, ..Head::new(US, 7) }));
+    write_record(&mut content, 9, 0, &payload(&Head::new(US, 7)));
     value.chunks(record).for_each(|part| write_record(&mut content, 9, 0, part));
     content
 }
@@ -61,11 +60,11 @@ fn a_type_that_borrows_from_its_input_is_read() {
 
 #[test]
 fn what_a_newer_release_wrote_is_refused_as_that() {
-    let newer = Head { format: FLUSH_FORMAT + 1, ..Head::new(US, 7) };
+    let newer = Head { format: FORMAT + 1, ..Head::new(US, 7) };
     let refused =
         |content: &[u8]| read::<bool>(content, LENGTHS).expect_err("it is newer").to_string();
     let said = refused(&encode(&newer, 9, &true));
-    assert!(said.contains("written in format 5 by another release"), "{said}");
+    assert!(said.contains("written in format 6 by another release"), "{said}");
     let said = refused(&encode(&Head::new(US, 7), 9, &7_u8));
     assert!(said.contains("a newer release may have written it"), "{said}");
 }

@@ -1,22 +1,15 @@
 //! The envelope, which says what the bytes from a peer are, and its encoding.
-//!
-//! Everything but a plain message begins with a mark, which is the number of a variant that no
-//! protocol's `Message` has.
 
 use holdfast_models::vocabulary::Key;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// The marks are the varints 2³² − 1, 2³² − 2 and 2³² − 3.
-const NOTE: [u8; 5] = [0xFF, 0xFF, 0xFF, 0xFF, 0x0F];
-const COMPARISON: [u8; 5] = [0xFE, 0xFF, 0xFF, 0xFF, 0x0F];
-const OFFER: [u8; 5] = [0xFD, 0xFF, 0xFF, 0xFF, 0x0F];
-
 /// The prefix that identifies the type of a payload.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Envelope {
-    /// A message of the protocol. This envelope has no bytes.
+    /// A message of the protocol.
     Plain,
+    /// A piece of a snapshot or of a comparison.
     Piece(Place, Cargo),
     /// Acknowledges a piece, and asks for the one at this place.
     Wanted(Place, Need),
@@ -48,7 +41,7 @@ pub(super) enum Format {
 }
 
 /// What a piece carries.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Cargo {
     Snapshot(Holds),
     /// The next ranges of a comparison. The payload is what the receiver needs of the previous
@@ -59,7 +52,7 @@ pub(crate) enum Cargo {
 }
 
 /// What a receiver needs in the next piece.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Need {
     Snapshot,
     /// The contents of the ranges with these indices.
@@ -136,80 +129,19 @@ pub(crate) enum Offer {
     Patched { digest: [u8; 16], patch: Vec<u8> },
 }
 
-/// The messages between the sender and the receiver of a snapshot. The note for a piece is followed
-/// by that piece's bytes.
-#[derive(Serialize, Deserialize)]
-enum Note {
-    Piece { place: Place, holds: Holds },
-    Wanted(Place),
-}
-
-/// The messages of a comparison. `Page` and `Rest` are followed by their bytes.
-#[derive(Serialize, Deserialize)]
-enum Comparison {
-    Page { place: Place, ranges: Vec<KeyRange> },
-    Rest(Place),
-    Poll(Place),
-    Wanted { place: Place, differing: Vec<u32> },
-    PatchesWanted { place: Place, differing: Vec<(u32, Signature)> },
-}
-
 impl Envelope {
     pub(crate) fn wrap(self, payload: &[u8]) -> Vec<u8> {
-        let note = |it: Note| encode(&(NOTE, it));
-        let comparison = |it: Comparison| encode(&(COMPARISON, it));
-        let mut bytes = match self {
-            Self::Plain => Vec::new(),
-            Self::Piece(place, Cargo::Snapshot(holds)) => note(Note::Piece { place, holds }),
-            Self::Piece(place, Cargo::Ranges(ranges)) => {
-                comparison(Comparison::Page { place, ranges })
-            }
-            Self::Piece(place, Cargo::Rest) => comparison(Comparison::Rest(place)),
-            Self::Wanted(place, Need::Snapshot) => note(Note::Wanted(place)),
-            Self::Wanted(place, Need::Ranges(differing)) => {
-                comparison(Comparison::Wanted { place, differing })
-            }
-            Self::Wanted(place, Need::Patches(differing)) => {
-                comparison(Comparison::PatchesWanted { place, differing })
-            }
-            Self::Poll(place) => comparison(Comparison::Poll(place)),
-            Self::Offer(offer) => encode(&(OFFER, offer)),
-        };
-        bytes.extend_from_slice(payload);
-        bytes
+        [&encode(&self), payload].concat()
     }
 
-    /// Splits bytes into their envelope and its payload. `M` is the protocol's type of messages.
-    pub(crate) fn open<M: DeserializeOwned>(bytes: &[u8]) -> Result<(Self, &[u8]), Malformed> {
-        let Some((mark @ (&NOTE | &COMPARISON | &OFFER), mut rest)) = bytes.split_first_chunk()
-        else {
-            return Ok((Self::Plain, bytes));
-        };
-        // If the messages of a user's protocol are not an enum, they can begin with any bytes.
-        if decode::<M>(bytes).is_ok() {
-            return Ok((Self::Plain, bytes));
-        }
-        let envelope = if *mark == NOTE {
-            match take(&mut rest)? {
-                Note::Piece { place, holds } => Self::Piece(place, Cargo::Snapshot(holds)),
-                Note::Wanted(place) => Self::Wanted(place, Need::Snapshot),
-            }
-        } else if *mark == COMPARISON {
-            match take(&mut rest)? {
-                Comparison::Page { place, ranges } => Self::Piece(place, Cargo::Ranges(ranges)),
-                Comparison::Rest(place) => Self::Piece(place, Cargo::Rest),
-                Comparison::Poll(place) => Self::Poll(place),
-                Comparison::Wanted { place, differing } => {
-                    Self::Wanted(place, Need::Ranges(differing))
-                }
-                Comparison::PatchesWanted { place, differing } => {
-                    Self::Wanted(place, Need::Patches(differing))
-                }
-            }
-        } else {
-            Self::Offer(take(&mut rest)?)
-        };
-        Ok((envelope, rest))
+    /// A message of the protocol in its envelope.
+    pub(crate) fn plain(message: &impl Serialize) -> Vec<u8> {
+        encode(&(Self::Plain, message))
+    }
+
+    /// Splits bytes into their envelope and its payload.
+    pub(crate) fn open(mut bytes: &[u8]) -> Result<(Self, &[u8]), Malformed> {
+        Ok((take(&mut bytes)?, bytes))
     }
 }
 
@@ -217,7 +149,7 @@ impl Envelope {
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Malformed;
 
-pub(in crate::driver) fn encode(item: &impl Serialize) -> Vec<u8> {
+pub(super) fn encode(item: &impl Serialize) -> Vec<u8> {
     postcard::to_stdvec(item).expect("it is plain data")
 }
 
@@ -243,35 +175,28 @@ pub(super) fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> Result<T, Ma
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::single_leader::Message;
-
     use super::*;
 
     #[test]
     fn envelopes_keep_their_bytes() {
         let place = Place { transfer: 7, index: 9 };
         let patches = Need::Patches(vec![(3, Signature::of(&[], 5))]);
-        let cases: [(_, u8, &[u8]); 9] = [
-            (Envelope::Piece(place, Cargo::Snapshot(Holds::Rest)), 0xFF, &[0, 7, 9, 2]),
-            (Envelope::Wanted(place, Need::Snapshot), 0xFF, &[1, 7, 9]),
-            (Envelope::Piece(place, Cargo::Ranges(Vec::new())), 0xFE, &[0, 7, 9, 0]),
-            (Envelope::Piece(place, Cargo::Rest), 0xFE, &[1, 7, 9]),
-            (Envelope::Poll(place), 0xFE, &[2, 7, 9]),
-            (Envelope::Wanted(place, Need::Ranges(vec![3])), 0xFE, &[3, 7, 9, 1, 3]),
-            (Envelope::Wanted(place, patches), 0xFE, &[4, 7, 9, 1, 3, 5, 128, 1, 0]),
-            (Envelope::Offer(Offer::Offered([0; 16])), 0xFD, &[0; 17]),
-            (Envelope::Offer(Offer::Wanted), 0xFD, &[1]),
+        let cases: [(_, &[u8]); 10] = [
+            (Envelope::Plain, &[0]),
+            (Envelope::Piece(place, Cargo::Snapshot(Holds::Rest)), &[1, 7, 9, 0, 2]),
+            (Envelope::Piece(place, Cargo::Ranges(Vec::new())), &[1, 7, 9, 1, 0]),
+            (Envelope::Piece(place, Cargo::Rest), &[1, 7, 9, 2]),
+            (Envelope::Wanted(place, Need::Snapshot), &[2, 7, 9, 0]),
+            (Envelope::Wanted(place, Need::Ranges(vec![3])), &[2, 7, 9, 1, 1, 3]),
+            (Envelope::Wanted(place, patches), &[2, 7, 9, 2, 1, 3, 5, 128, 1, 0]),
+            (Envelope::Poll(place), &[3, 7, 9]),
+            (Envelope::Offer(Offer::Wanted), &[4, 1]),
+            (Envelope::Offer(Offer::PatchWanted(Signature::of(&[], 5))), &[4, 2, 5, 128, 1, 0]),
         ];
-        for (envelope, mark, head) in cases {
-            let bytes = [&[mark, 0xFF, 0xFF, 0xFF, 0x0F], head, b"payload"].concat();
+        for (envelope, head) in cases {
+            let bytes = [head, b"payload"].concat();
             assert_eq!(envelope.clone().wrap(b"payload"), bytes);
-            assert_eq!(Envelope::open::<Message>(&bytes), Ok((envelope, &b"payload"[..])));
+            assert_eq!(Envelope::open(&bytes), Ok((envelope, &b"payload"[..])));
         }
-    }
-
-    #[test]
-    fn a_message_that_is_no_enum_may_begin_like_a_mark() {
-        let bytes = encode(&(u32::MAX - 2, true));
-        assert_eq!(Envelope::open::<(u32, bool)>(&bytes), Ok((Envelope::Plain, &bytes[..])));
     }
 }

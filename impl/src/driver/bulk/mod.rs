@@ -29,7 +29,6 @@ use std::time::Duration;
 use holdfast_models::vocabulary::ReplicaId;
 
 pub(crate) use envelope::Envelope;
-pub(super) use envelope::encode;
 pub(super) use whole::in_parts;
 
 use super::Settings;
@@ -222,7 +221,7 @@ impl<P: Divisible> Bulk<P> {
                 message.filter(|it| protocol.is_plausible(it)).ok_or(Dropped::Implausible)?;
             Ok(Some(Arrival { from: peer, message, length: bytes.len() }))
         };
-        let (envelope, payload) = Envelope::open::<P::Message>(bytes).map_err(malformed)?;
+        let (envelope, payload) = Envelope::open(bytes).map_err(malformed)?;
         match envelope {
             Envelope::Plain => return arrival(payload),
             Envelope::Piece(place, cargo) => {

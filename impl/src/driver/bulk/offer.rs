@@ -75,7 +75,7 @@ impl Offers {
 
     fn send_whole(&mut self, link: &mut Link<'_>) {
         if let Some(Offered { kind, whole, .. }) = self.0.take() {
-            link.send(kind, whole, Way::Bulk);
+            link.send(kind, Envelope::Plain.wrap(&whole), Way::Bulk);
         }
     }
 

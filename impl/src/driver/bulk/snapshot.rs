@@ -162,7 +162,7 @@ mod tests {
             let mut snapshot = own.clone();
             missed.iter().for_each(|entry| snapshot.apply(entry));
             let entries = entries.into_iter().collect();
-            let sent = Message::Snapshot { epoch: Epoch(1), snapshot, entries, commit: LogPosition(3) };
+            let sent = Message::Snapshot { epoch: Epoch(1), snapshot, entries, commit: LogPosition(3), incarnation: 0 };
             let joining: &mut dyn Target<SingleLeader> = &mut Joining::onto(Contents::Log(own.clone()));
             let own = own.replace_registers(Map::default());
             let mut cutting = Cutting::of::<SingleLeader>(&mut sent.clone()).expect("it is a snapshot");

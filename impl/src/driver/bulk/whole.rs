@@ -12,8 +12,9 @@ use std::time::Duration;
 use holdfast_models::vocabulary::ReplicaId;
 use postcard::experimental::serialized_size;
 
+use super::Link;
+use super::envelope::Envelope;
 use super::job::Job;
-use super::{Link, encode};
 use crate::driver::peers::Peers;
 use crate::driver::views::Divisible;
 use crate::moment::Moment;
@@ -82,7 +83,7 @@ impl Whole {
 
     pub(super) fn begin<P: Divisible>(&mut self, message: P::Message, link: &Link<'_>) {
         self.kind = P::kind(&message);
-        let parts = move || in_parts::<P>(message).iter().map(encode).collect();
+        let parts = move || in_parts::<P>(message).iter().map(Envelope::plain).collect();
         self.encoding = Some(link.workers.start(parts));
     }
 

@@ -74,7 +74,7 @@ mod tests {
 
     fn append() -> Message {
         let (previous, commit) = (LogMark::default(), LogPosition(0));
-        Message::Append { epoch: Epoch(1), previous, entries: Vec::new(), commit }
+        Message::Append { epoch: Epoch(1), previous, entries: Vec::new(), commit, incarnation: 0 }
     }
 
     fn at(nanoseconds: u64) -> (Moment, Duration) {
@@ -95,7 +95,7 @@ mod tests {
     #[test]
     fn a_message_that_a_client_waits_for_leaves_at_once_behind_delayed_ones() {
         let (policy, mut lingering) = (under(AckRule::Asynchronous), Lingering::default());
-        let vote = || Message::Vote { epoch: Epoch(1), granted: true };
+        let vote = || Message::Vote { epoch: Epoch(1), granted: true, incarnation: 0 };
         lingering.add(&policy, vec![(FOLLOWER, append())], |_| 1_000, at(0));
         lingering.add(&policy, vec![(FOLLOWER, vote())], |_| 1_000, at(1));
         assert_eq!(lingering.due(Moment(1)), [(FOLLOWER, append()), (FOLLOWER, vote())]);

@@ -13,7 +13,7 @@ use holdfast_models::vocabulary::ReplicaId;
 
 pub(super) use heartbeats::patience_with_disk;
 
-use super::bulk::{Bulk, encode, in_parts};
+use super::bulk::{Bulk, Envelope, in_parts};
 use super::peers::Peers;
 use super::views::{Divisible, Routed};
 use crate::config::Timers;
@@ -137,7 +137,7 @@ impl<P: Routed + Divisible> Sender<P> {
         for part in in_parts::<P>(message) {
             let Some(carried) = P::carried(&part) else { return };
             if peers.wire.is_congested(to)
-                || !peers.send(to, P::kind(&part), encode(&part), Way::InOrder, now)
+                || !peers.send(to, P::kind(&part), Envelope::plain(&part), Way::InOrder, now)
             {
                 return;
             }
@@ -150,7 +150,7 @@ impl<P: Routed + Divisible> Sender<P> {
     /// Sends any other message. A congested link drops a long one: protocols repeat their messages,
     /// and the repetitions would queue up behind it.
     fn send(&mut self, to: ReplicaId, message: &P::Message, peers: &mut Peers, now: Moment) {
-        let bytes = encode(message);
+        let bytes = Envelope::plain(message);
         let is_long = bytes.len() > peers.wire.room();
         let usual =
             if P::is_background(message) && !is_long { Way::Background } else { Way::Usual };
@@ -177,7 +177,7 @@ impl<P: Routed + Divisible> Sender<P> {
             && self.substituted_at.get(&to).is_none_or(|at| now >= *at + timers.heartbeat / 2)
         {
             self.substituted_at.insert(to, now);
-            peers.send(to, P::kind(&sign), encode(&sign), Way::Control, now);
+            peers.send(to, P::kind(&sign), Envelope::plain(&sign), Way::Control, now);
         }
     }
 }

@@ -31,7 +31,8 @@ fn a_replica_whose_disk_hangs_is_not_ready_and_names_the_leader() {
     let (mut driver, now) = (unsynced(3), Clock::new().now());
     let (submitter, _) = Submitter::new(8, Vec::new(), Status::new(String::new(), ME, 1), || ());
     let (leader, previous, commit) = (ReplicaId(1), LogMark::default(), LogPosition::ZERO);
-    let message = Message::Append { epoch: Epoch(2), previous, entries: Vec::new(), commit };
+    let message =
+        Message::Append { epoch: Epoch(2), previous, entries: Vec::new(), commit, incarnation: 0 };
     driver.step(Input::Message { from: leader, message }, now);
     driver.commit(now, |_, _| {}).expect("nothing fails");
     let later = now + sender::patience_with_disk(&driver.settings.timers);

@@ -69,7 +69,8 @@ fn heard(follower: &UdpSocket) -> Vec<Message> {
     while let Ok(length) = uninterrupted(|| follower.recv(&mut buffer)) {
         wire.open(&mut buffer[..length], Moment(1), &mut delivered).expect("it is authentic");
     }
-    let read = |(_, bytes): &(_, Vec<u8>)| postcard::from_bytes(bytes).expect("it is a message");
+    let read =
+        |(_, bytes): &(_, Vec<u8>)| postcard::from_bytes(&bytes[1..]).expect("it is a message");
     delivered.iter().map(read).collect()
 }
 

@@ -116,6 +116,7 @@ mod tests {
             coordination: Coordination::Leader,
             guaranteed_followers: 0,
             reads_compete: false,
+            reports_aborts: false,
         };
         let config = Config { unread: 0, stalled: Duration::MAX, ..Config::new(seals, service) };
         let status = Status::new("test".to_owned(), ReplicaId(0), 1);

@@ -117,13 +117,7 @@ fn a_state_that_names_unknown_replicas_is_not_plausible() {
         after(&policy, &[write(), Operation::Add { key: Key::from("n"), amount: 1 }]);
     let told = |alter: &dyn Fn(&mut Told)| {
         let durable = &replica.durable;
-        let mut told = Told {
-            delivered: durable.delivered.clone(),
-            time: durable.time,
-            cells: durable.cells.clone(),
-            removed: Map::default(),
-            answered: durable.answered.clone(),
-        };
+        let mut told = Told { removed: Map::default(), ..durable.told() };
         alter(&mut told);
         policy.is_plausible(&Message::State(told))
     };
@@ -143,9 +137,7 @@ fn a_state_that_names_unknown_replicas_is_not_plausible() {
         let cells = third.durable.cells.clone();
         let two = Convergent { replicas: 2, ..policy };
         assert!(told(&|told| told.cells = cells.clone()));
-        let delivered = Context::default();
-        let (time, removed, answered) = (0, Map::default(), Map::default());
-        let stripped = Told { delivered, time, cells, removed, answered };
+        let stripped = Told { cells, ..Durable::default().told() };
         assert!(!two.is_plausible(&Message::State(stripped)));
     }
 }

@@ -20,9 +20,10 @@ pub(super) fn is_plausible(message: &Message) -> bool {
                 && *commit < LONGEST_LOG
                 && entries.iter().all(is_plausible_entry)
         }
-        Message::Appended { position, .. } | Message::AppendedInDoubt { position, .. } => {
-            *position < LONGEST_LOG
-        }
+        Message::Appended { position, .. }
+        | Message::AppendedInDoubt { position, .. }
+        | Message::Remind { position, .. }
+        | Message::Readmit { position, .. } => *position < LONGEST_LOG,
         Message::NotAppended { resume, .. } => resume.is_none_or(|position| position < LONGEST_LOG),
         Message::RequestVote { last, .. }
         | Message::PreVote { last, .. }
@@ -31,6 +32,7 @@ pub(super) fn is_plausible(message: &Message) -> bool {
             registry.leader.is_none_or(|leader| leader.0 < ReplicaSet::CAPACITY)
         }
         Message::Vote { .. }
+        | Message::NewerEpoch { .. }
         | Message::PreVoted { .. }
         | Message::Confirm { .. }
         | Message::Confirmed { .. }

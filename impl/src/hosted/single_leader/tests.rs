@@ -56,7 +56,13 @@ fn merged_writes_fill_a_datagram_and_never_exceed_it() {
         let command = Command::Update { client, request, operation };
         let previous = LogMark { epoch: Epoch(300), position: LogPosition(position - 1) };
         let entries = vec![LogEntry { epoch: Epoch(300), command }];
-        Message::Append { epoch: Epoch(300), previous, entries, commit: LogPosition(0) }
+        Message::Append {
+            epoch: Epoch(300),
+            previous,
+            entries,
+            commit: LogPosition(0),
+            incarnation: 0,
+        }
     };
     for length in [0, 1, 100, 127, 128, 300] {
         let (mut message, room) = (write(1, length), 1_150);

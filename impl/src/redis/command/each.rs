@@ -1,7 +1,9 @@
 //! Runs operations on several keys concurrently, as one batch (round) of the operations that a
 //! Redis command needs.
 
-use holdfast_models::vocabulary::{Operation, Refusal};
+use std::collections::BTreeSet;
+
+use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal};
 
 use super::gather::{Gather, MAX_RESPONSE, found_length};
 use super::step::{Answered, MOST_OVERTAKEN, Step};
@@ -25,11 +27,20 @@ pub(super) struct Each {
     /// The length of the values in the answers, in bytes.
     pub(super) length: usize,
     tries: u16,
+    /// The keys of other types that `DEL` has deleted.
+    deleted: BTreeSet<Key>,
 }
 
 impl Each {
     pub(super) fn new(operations: Vec<Operation>, gather: Gather) -> Self {
-        Self { answers: vec![None; operations.len()], operations, gather, length: 0, tries: 0 }
+        Self {
+            answers: vec![None; operations.len()],
+            operations,
+            gather,
+            length: 0,
+            tries: 0,
+            deleted: BTreeSet::new(),
+        }
     }
 
     /// The next operations without an answer. Their number is limited, so that one command does not
@@ -44,9 +55,34 @@ impl Each {
         matches!(self.gather, Gather::Values)
     }
 
+    /// `DEL` takes each key, to learn whether it had a value. Only a register can be taken, so this
+    /// replaces a refused `Take` by a `Delete`, to be sent like a retry after a conflict.
+    fn delete_other_types(&mut self, mut answers: Vec<Answered>) -> Vec<Answered> {
+        if !matches!(self.gather, Gather::Present) {
+            return answers;
+        }
+        let open = self.operations.iter_mut().zip(&self.answers).filter(|(_, it)| it.is_none());
+        for ((operation, _), answer) in open.zip(&mut answers) {
+            match (&*operation, &*answer) {
+                (Operation::Take { key }, Err(Failure::Refused(Refusal::AnotherKind))) => {
+                    *operation = Operation::Delete { key: key.clone() };
+                    *answer = Err(Failure::Refused(Refusal::Conflict));
+                }
+                // A key that the command names twice counts once.
+                (Operation::Delete { key }, Ok(_)) => {
+                    *answer =
+                        Ok(Outcome::Found(self.deleted.insert(key.clone()).then(|| "".into())));
+                }
+                _ => {}
+            }
+        }
+        answers
+    }
+
     /// Takes the answers to the last operations. Returns all answers, or nothing if some are
     /// missing or have to be retried: after a conflict, an operation had no effect.
     pub(super) fn take(&mut self, answers: Vec<Answered>) -> Option<Vec<Answered>> {
+        let answers = self.delete_other_types(answers);
         let has_overtaken = |answer: &Answered| *answer == Err(Failure::Refused(Refusal::Conflict));
         let may_repeat = self.tries < MOST_OVERTAKEN;
         if may_repeat && answers.iter().any(has_overtaken) {

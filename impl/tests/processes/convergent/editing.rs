@@ -43,7 +43,6 @@ fn redis_clients_can_use_sets_and_counters() {
     for (command, expected) in [
         ("GET s", "-WRONGTYPE"),
         ("SET s v", "-WRONGTYPE"),
-        ("DEL s", "-WRONGTYPE"),
         ("INCR k", "-WRONGTYPE"),
         ("SADD k a", "-WRONGTYPE"),
         ("SMEMBERS n", "-WRONGTYPE"),
@@ -71,6 +70,8 @@ fn redis_clients_can_use_sets_and_counters() {
     assert_eq!(ask(&processes, 0, "EXISTS s k"), ":1");
     assert_eq!(ask(&processes, 0, "DEL k nothing"), ":1");
     assert_eq!(ask(&processes, 0, "SADD k a"), ":1", "what was deleted may become a set");
+    assert_eq!(ask(&processes, 0, "DEL k n"), ":2", "a key of any type can be deleted");
+    assert_eq!(ask(&processes, 0, "EXISTS k n"), ":0");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::{
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, Faults, INTERSECTION};
-use holdfast_contract::vocabulary::{Edit, Operation, ReplicaId, ReplicaSet, Terms, Timed};
+use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Terms, Timed};
 use holdfast_reference::is_special;
 
 /// The condition of the guarantees that a protocol's limits decide.
@@ -194,7 +194,6 @@ impl Conditions {
             });
         faults.takes = self.asks(|it| matches!(it, Operation::Take { .. }));
         faults.deletions = faults.takes || self.asks(|it| matches!(it, Operation::Delete { .. }));
-        faults.mixed_types = self.mixes_types();
         let is_hit = |id: &ReplicaId| {
             preparation(self.clients).iter().any(|stage| match *stage {
                 Stage::Crash(it, _) | Stage::Copy(it) => it == id.0,
@@ -225,18 +224,6 @@ impl Conditions {
         let mut faults = self.for_limits(members);
         faults.spared = faults.spared.intersection(members);
         faults
-    }
-
-    fn mixes_types(&self) -> bool {
-        let data_type = |it: &Operation| match it {
-            Operation::Add { .. } => 1,
-            Operation::Edit { edit: Edit::Include(_) | Edit::Exclude(_), .. } => 2,
-            Operation::Edit { .. } => 3,
-            _ => 0,
-        };
-        let updates = || self.operations.iter().filter(|it| it.is_update());
-        updates()
-            .any(|one| updates().any(|it| it.key() == one.key() && data_type(it) != data_type(one)))
     }
 
     /// Whether the disk of every replica may lose data, and one may then return to a later backup.
@@ -348,15 +335,6 @@ impl Conditions {
     /// The terms of all requests, with an empty causal context in place of any other.
     pub fn terms(&self) -> impl Iterator<Item = Terms> {
         self.clients.iter().flat_map(Client::terms)
-    }
-
-    /// The greatest session token that a script makes up for an update, or else 0.
-    #[must_use]
-    pub fn invented_token(&self) -> u64 {
-        let requests = self.clients.iter().flat_map(Client::blank_requests);
-        let updates = requests
-            .filter(|(step, _)| matches!(step, Step::Ask(ask, _) if ask.operation().is_update()));
-        updates.map(|(_, request)| request.token.0.0).max().unwrap_or_default()
     }
 
     /// Whether some request is of this kind.

@@ -86,8 +86,6 @@ pub struct Faults {
     pub deletions: bool,
     /// Whether such a deletion may be a `Take`, which first reads the key.
     pub takes: bool,
-    /// Whether clients may update one key as a register, a counter, a set or a text in turn.
-    pub mixed_types: bool,
     /// How many machines may be lost for good.
     pub lost_machines: usize,
     /// The participants that never crash.

@@ -90,7 +90,7 @@ struct Encoded<V> {
 
 /// Up to this many dots beyond the vector are listed one by one. Of more, only the ends of each run
 /// are listed.
-const MOST_LISTED: u64 = 4_096;
+const MOST_LISTED: u64 = 16;
 
 /// Added to the replica id of a dot that ends a run. No replica has such an id.
 const END_OF_RUN: u8 = 128;
@@ -231,6 +231,18 @@ impl Context {
         (with(self.vector.clone(), low), with(BTreeMap::new(), high))
     }
 
+    /// The context without the updates of the same replica that come after `last`.
+    #[must_use]
+    pub fn up_to(mut self, last: Dot) -> Self {
+        let reached = self.counter(last.replica).min(last.counter);
+        self.vector.remove(&last.replica);
+        self.insert_run(Dot { counter: 1, ..last }, reached);
+        self.beyond.retain(|first, _| first.replica != last.replica || *first <= last);
+        let runs = self.beyond.iter_mut().filter(|(first, _)| first.replica == last.replica);
+        runs.for_each(|(_, end)| *end = last.counter.min(*end));
+        self
+    }
+
     /// Whether it contains an update without all earlier ones of that replica.
     #[must_use]
     pub fn has_gaps(&self) -> bool {
@@ -329,6 +341,16 @@ mod tests {
             for (other_set, other) in contexts() {
                 assert_eq!(context.is_subset(&other), set & !other_set == 0, "{context}, {other}");
             }
+        }
+    }
+
+    #[test]
+    fn a_context_is_cut_after_a_dot_of_one_replica() {
+        for ((set, context), last) in
+            contexts().flat_map(|it| (0..4).map(move |last| (it.clone(), last)))
+        {
+            let left = dots(set).filter(|it| it.replica != ReplicaId(0) || it.counter <= last);
+            assert_eq!(context.up_to(dot(0, last)), left.collect(), "{set} {last}");
         }
     }
 

@@ -69,12 +69,6 @@ const LOSSES: &[Limit<Leaderless>] = &[
         &[(DURABILITY, "design-partial-quorums-lost-machine")],
     ),
     Limit::new(
-        "versions",
-        "a coordinator is restored from a backup, and gives a sibling the id of a write that no other disk has",
-        |it, faults| it.keeps_siblings() && faults.restored_disks > 0,
-        &[(DURABILITY, "dot-of-a-forgotten-write")],
-    ),
-    Limit::new(
         "",
         "a disk loses synced data, and its replica does not detect that",
         |_, faults| faults.undetected_losses,

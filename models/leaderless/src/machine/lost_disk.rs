@@ -30,8 +30,15 @@ impl Leaderless {
         // The restart counter (`incarnation`) on the disk may be outdated. Raise it above all its
         // earlier values, so that answers to messages from before the data loss are ignored.
         let incarnation = durable.incarnation.saturating_add(1).max(nonce);
-        doubts.then(|| Durable { doubt: Some(nonce), incarnation, ..durable.clone() })
+        let dot_base = if self.keeps_siblings() { dot_base(nonce) } else { 0 };
+        doubts.then(|| Durable { doubt: Some(nonce), incarnation, dot_base, ..durable.clone() })
     }
+}
+
+/// The counter after which the dots of the incarnation `nonce` begin. The nonces of a node grow by
+/// a thousand in each microsecond, which no counter does. The small ones of models are spread out.
+fn dot_base(nonce: u64) -> u64 {
+    nonce.max(1_000 * nonce.min(1_000))
 }
 
 impl Turn<'_> {
@@ -74,8 +81,9 @@ impl Turn<'_> {
     ///    sender still counts, because it was correct when it was sent.
     /// 2. If the sender is a replica of the key of a request in its store phase, resend it `Store`.
     /// 3. Answer `Disregarded` with the same nonce. But do not answer while a hint here has seen a
-    ///    dot of the sender. The sender copies no hints, so it would issue that dot again. It
-    ///    repeats its message until the hint has been handed over.
+    ///    dot of the sender. The sender copies no hints, so it could issue that dot again if its
+    ///    clock was set back (see `dot_base`). It repeats its message until the hint has been
+    ///    handed over.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for Pending { stage, .. } in self.replica.pending.values_mut() {
             match stage {

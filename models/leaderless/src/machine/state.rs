@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use holdfast_contract::encoding::last_field;
 use holdfast_contract::vocabulary::{
     Author, ClientId, Context, Key, Map, Operation, Outcome, ReplicaId, ReplicaSet, Reply, Terms,
     Timestamp, Value, Version,
@@ -82,6 +81,9 @@ pub struct Durable {
     /// For each key, the counter of the last dot that this replica has issued. Used only with
     /// siblings.
     pub issued: Map<Key, u64>,
+    /// The counter after which this replica's dots continue since its last loss of data. Each
+    /// incarnation so has dots of its own, even if no disk has the lost ones.
+    pub dot_base: u64,
     /// For each key, the highest Paxos ballot that this replica has promised.
     pub promised: Map<Key, Version>,
     /// The highest (time, counter) of the hybrid logical clock that this replica has issued or
@@ -96,7 +98,6 @@ pub struct Durable {
     pub unsettled: Option<ReplicaSet>,
     /// The nonce of the current recovery, or none if the replica is not recovering. A replica
     /// recovers if its disk may have lost data or Paxos promises.
-    #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
 

@@ -33,7 +33,9 @@ impl Turn<'_> {
     ///   coordinator raises its own clock to the token of each request.
     /// - `versions siblings`: to choose the counter of a new dot, the coordinator adds 1 to the
     ///   highest counter that it has used for the key. It looks for its earlier counters in
-    ///   `issued[key]`, in its own copy of the key, and in the client's causal context. It persists
+    ///   `issued[key]`, in its own copy of the key, and in the client's causal context. After a
+    ///   loss of data, the counter also exceeds `dot_base`, which is the recovery's nonce, or
+    ///   1,000 × min(nonce, 1,000) if that is greater. It persists
     ///   the new counter as `issued[key]`. The update's causal context `seen` is the union of the
     ///   new dot, the client's context, and the context from the query phase (`found.seen`). A read
     ///   returns all siblings, and adds `found.seen` to the client's context only if it succeeds.
@@ -117,7 +119,8 @@ impl Turn<'_> {
     fn next_dot(&mut self, author: Author, key: &Key) -> u64 {
         let seen = self.held(key).seen.latest(self.me).max(self.known(author, key).latest(self.me));
         let durable = &mut self.replica.durable;
-        let last = durable.issued.get(key).map_or(seen, |issued| seen.max(*issued));
+        let last =
+            durable.issued.get(key).map_or(seen, |issued| seen.max(*issued)).max(durable.dot_base);
         let next = last.saturating_add(1);
         durable.issued.insert(key.clone(), next);
         self.persist();

@@ -130,7 +130,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Limits";
         "Does a sibling survive if its coordinator was restored from a backup while an earlier write was in flight?"
         Leaderless { versions: Versions::Siblings, ..STRICT }, ONCE, FORGOTTEN_IN_FLIGHT;
         reached A_DOUBT_ENDS, EVERY_CLIENT_IS_DONE;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 32;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "older-copy-goes-unnoticed"
         "Does a write survive if a replica of its read quorum has lost data without noticing?"

@@ -26,7 +26,7 @@ pub const PROMISES: &[Promise<Certification>] = &[
     Promise::INTERSECTION,
     Promise::CONVERGENCE,
     Promise::new(&[MAKES_PROGRESS], UNLESS_LIMITED, |policy, under| {
-        policy.safeguards == Safeguards::ALL && policy.log.promises_progress(under)
+        policy.safeguards == Safeguards::ALL && policy.log_for_limits().promises_progress(under)
     }),
     Promise::new(
         &[REPLICAS_RECOVER],

@@ -78,11 +78,12 @@ pub use machine::coalesce::bytes_of;
 pub use machine::counter::{Counter, Sum};
 pub use machine::difference::CellDifference;
 pub use machine::event::{Between, Change, Event, Stamp};
+pub use machine::incarnation::Incarnation;
 pub use machine::message::{Message, Told, Want};
 pub use machine::register::{Register, Version};
 pub use machine::saved::{Baseline, Fork, Repetitions, SavedWrite};
 pub use machine::set::Set;
-pub use machine::state::{Answered, Durable, Recovery, Replica, Timer};
+pub use machine::state::{Answered, Durable, Replica, Timer};
 pub use machine::text::{Element, Text};
 
 /// Private items that the tests in `models/tests` need.

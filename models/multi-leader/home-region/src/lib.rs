@@ -78,6 +78,6 @@ pub mod family;
 pub use check::{properties, witnesses};
 pub use config::policy::{Disaster, HomeRegion, Homing, ReadRule};
 pub use config::safeguard::{Safeguard, Safeguards};
-pub use machine::message::{Message, RELAY, Told};
+pub use machine::message::{Message, Told};
 pub use machine::record::{Record, Stamp};
-pub use machine::state::{Answered, Change, Durable, Entry, Recovery, Replica, Settled, Timer};
+pub use machine::state::{Answered, Change, Durable, Entry, Replica, Settled, Timer};

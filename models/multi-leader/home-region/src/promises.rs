@@ -14,10 +14,6 @@ use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{DURABILITY, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
-/// In a model, a recovery moves the logical clocks to just above this time. A write with a higher
-/// token can stay ahead of them, as in the scenario `made-up-token-outruns-a-recovery`.
-const HUGE_TOKEN: u64 = 12_000;
-
 /// All guarantees of home regions.
 pub const PROMISES: &[Promise<HomeRegion>] = &[
     Promise::new(
@@ -34,7 +30,6 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         |policy, under| {
             policy.remembers(under)
                 && (policy.read != ReadRule::Home || under.lost() == 0)
-                && (under.disks_remember() || under.invented_token() < HUGE_TOKEN)
         },
     )
     .in_random_runs(),

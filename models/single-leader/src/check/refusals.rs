@@ -21,7 +21,7 @@ pub(super) fn told(
         && is_past(epoch)
     {
         Some(format!("ignores it: it is in {own} already"))
-    } else if let Message::RequestVote { epoch, last } = message {
+    } else if let Message::RequestVote { epoch, last, .. } = message {
         let is_granted = (after.durable.epoch, after.durable.vote) == (*epoch, Some(from));
         let has_voted = after.durable.vote.filter(|_| after.durable.epoch == *epoch);
         let reason = has_voted.map(|other| format!("it has voted for {other}"));

@@ -53,6 +53,7 @@ pub(super) fn merges_faithfully(policy: &SingleLeader, replica: &Replica) -> boo
             previous: log.base(),
             entries: Vec::new(),
             commit: position,
+            incarnation: 0,
         });
     }
     let merged = |earlier: &Message, later: &Message| {
@@ -63,8 +64,13 @@ pub(super) fn merges_faithfully(policy: &SingleLeader, replica: &Replica) -> boo
             .is_none()
             .then_some(merged)
     };
-    let whole =
-        Message::Append { epoch: epochs[0], previous: log.base(), entries, commit: positions[1] };
+    let whole = Message::Append {
+        epoch: epochs[0],
+        previous: log.base(),
+        entries,
+        commit: positions[1],
+        incarnation: 0,
+    };
     let mut first = whole.clone();
     first.split().is_none_or(|second| merged(&first, &second).is_none_or(|it| it == whole))
         && messages.iter().all(|earlier| {
@@ -94,13 +100,16 @@ fn is_of_one_sender(one: &Message, other: &Message) -> bool {
 pub(super) fn are_parts_of_the_log(replica: &Replica) -> bool {
     let (durable, log, commit) = (&replica.durable, &replica.durable.log, replica.commit_position);
     let (epoch, entries) = (durable.epoch, log.after(log.base().position, usize::MAX));
-    let (count, whole) =
-        (entries.len(), Message::Append { epoch, previous: log.base(), entries, commit });
+    let (count, whole) = (
+        entries.len(),
+        Message::Append { epoch, previous: log.base(), entries, commit, incarnation: 0 },
+    );
     let snapshot = Message::Snapshot {
         epoch,
         snapshot: durable.snapshot.clone(),
         entries: log.entries().clone(),
         commit,
+        incarnation: 0,
     };
     let Some(mut parts) =
         [&whole, &snapshot].into_iter().map(Message::heartbeat).collect::<Option<Vec<_>>>()
@@ -114,7 +123,7 @@ pub(super) fn are_parts_of_the_log(replica: &Replica) -> bool {
         parts.push(rest);
     }
     parts.iter().all(|part| {
-        let Message::Append { epoch: said, previous, entries, commit: told } = part else {
+        let Message::Append { epoch: said, previous, entries, commit: told, .. } = part else {
             return false;
         };
         *said == epoch

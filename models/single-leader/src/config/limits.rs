@@ -7,12 +7,12 @@
 use super::shortages::SHORTAGES;
 use super::stalls::STALLS;
 use crate::{
-    AckMeans, AckRule, AckTimeout, Election, Eviction, FIRST_LEADER, Persistence, ReadRule, Rejoin,
-    SingleLeader, Truncation, Visibility,
+    AckMeans, AckRule, AckTimeout, Election, Eviction, Persistence, ReadRule, Rejoin, SingleLeader,
+    Truncation, Visibility,
 };
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LASTING_READS, LINEARIZABILITY,
-    Limit, Outage,
+    Limit, Outage, PROGRESS,
 };
 use holdfast_contract::settings::{Deployed, GivenUp};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, majority};
@@ -68,28 +68,26 @@ const LOSSES: &[Limit<SingleLeader>] = &[
         "rejoin",
         "a replica whose disk was restored from a backup takes part without recovering first",
         SingleLeader::trusts_backups,
-        &[(DURABILITY, "disk-returns-to-an-older-copy")],
-    ),
-    Limit::new(
-        "ack",
-        "a restored replica has lost the epoch of a failover, and helps an earlier leader to commit",
-        |it, faults| {
-            let has_failover = faults.timeouts || faults.cut_links || faults.change_members();
-            has_failover && it.forgets_epochs(faults) && !it.trusts_backups(faults)
-        },
-        &[(DURABILITY, "recovering-replica-has-lost-an-epoch")],
+        &[
+            (DURABILITY, "disk-returns-to-an-older-copy"),
+            (CONVERGENCE, "restored-replica-votes-twice"),
+            (PROGRESS, "two-leaders-share-a-follower"),
+        ],
     ),
     Limit::new(
         "",
         "a disk loses synced data, and its replica does not detect that",
         |_, faults| faults.undetected_losses,
-        &[(DURABILITY, "older-copy-looks-whole")],
+        &[(DURABILITY, "older-copy-looks-whole"), (CONVERGENCE, "unnoticed-copy-votes-twice")],
     ),
     Limit::new(
         "",
         "the controller's disk loses synced data",
         SingleLeader::controller_forgets,
-        &[(DURABILITY, "controller-returns-to-a-backup")],
+        &[
+            (DURABILITY, "controller-returns-to-a-backup"),
+            (CONVERGENCE, "controller-repeats-an-epoch"),
+        ],
     ),
 ];
 
@@ -129,41 +127,17 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         &[(DURABILITY, "design-asynchronous-lost-machine")],
     ),
     Limit::new(
-        "rejoin",
-        "a replica whose disk has lost data leads or votes in an epoch for the second time",
-        SingleLeader::reuses_epochs,
-        &[(CONVERGENCE, "restored-replica-votes-twice")],
-    ),
-    Limit::new(
-        "rejoin",
-        "a replica takes part without recovering first, and its backup lacks a member that has joined since",
-        |it, faults| {
-            let may_lead = it.election != Election::Never || !faults.spared.contains(FIRST_LEADER);
-            may_lead && it.trusts_backups(faults) && it.most_members(faults) > it.members.len()
-        },
-        &[
-            (CONVERGENCE, "backup-from-before-the-second-member"),
-            (CONVERGENCE, "backup-lacks-the-newest-member"),
-        ],
-    ),
-    Limit::new(
         "election",
-        "a removed replica promotes itself, and is asked to remove members that have removed it",
+        "a removed replica promotes itself, and an operator forces it to remove members that have removed it, or all those members have been replaced",
         |it, faults| {
             let removes_all = it.members.union(faults.added).is_subset(faults.removed);
-            let is_unfenced = matches!(it.election, Election::Anyone | Election::BestReachable);
             // Enough replicas are removed to commit on their own, and they remove one more.
-            let copies = it.copies_among(it.members.len().max(2));
-            let are_enough = faults.removed.len() > copies;
-            let splits = is_unfenced && !it.waits_for_all() && (removes_all || are_enough)
-                || it.has_impostors() && copies <= 1 && are_enough;
-            splits && it.fails_over(faults)
+            let are_enough = faults.removed.len() > it.copies_among(it.members.len().max(2));
+            let are_replaced = it.members.is_subset(faults.removed) && !faults.added.is_empty();
+            let splits = (removes_all || are_enough) && (faults.forced_removals || are_replaced);
+            it.may_split() && splits && it.fails_over(faults)
         },
-        &[
-            (CONVERGENCE, "removed-replicas-form-a-cluster"),
-            (CONVERGENCE, "removed-replica-commits-alone"),
-            (CONVERGENCE, "removed-pair-commits-together"),
-        ],
+        &[(CONVERGENCE, "forced-removal-forms-a-cluster")],
     ),
     Limit::new(
         "",
@@ -382,7 +356,7 @@ impl SingleLeader {
                 self.registers_successors()
                     && faults.restored_disks < self.copies_among(self.members.len())
             }
-            None => self.recovers(),
+            None => self.rejoin != Rejoin::Trusted,
         }
     }
 
@@ -390,30 +364,9 @@ impl SingleLeader {
         faults.restored_disks > 0 && self.controller().is_some_and(|it| !faults.spared.contains(it))
     }
 
-    /// Whether the loss of synced data can give one epoch two leaders, or one leader twice.
-    fn reuses_epochs(&self, faults: &Faults) -> bool {
-        self.votes_twice(faults)
-            || faults.restored_disks > 0 && self.may_forget() && self.owns_epochs()
-            || faults.undetected_losses
-            || self.controller_forgets(faults)
-    }
-
-    /// Whether a restored replica can vote twice in one epoch, and so elect a second leader.
-    pub(super) fn votes_twice(&self, faults: &Faults) -> bool {
-        self.forgets_epochs(faults) && self.elects_by_majority() && self.replicas >= 3
-    }
-
     /// Whether a restored replica may take part without a recovery.
     fn trusts_backups(&self, faults: &Faults) -> bool {
         faults.restored_disks > 0 && !self.recovers_from(faults)
-    }
-
-    /// Whether a restored replica may take part again in an epoch that it had left. Raft's recovery
-    /// rules that out, because a majority of the others commits without that replica.
-    fn forgets_epochs(&self, faults: &Faults) -> bool {
-        let is_fenced =
-            self.controller().is_some() || self.recovers_as_raft() && self.commits_by_majority();
-        self.trusts_backups(faults) || faults.restored_disks > 0 && !is_fenced
     }
 
     /// The setting because of which the replicas that are lost or recovering can leave too few to

@@ -56,6 +56,12 @@ impl SingleLeader {
         self.elects_by_majority() && !self.commits_by_majority()
     }
 
+    /// Whether replicas that the members have removed can commit the removal of those members.
+    pub(crate) fn may_split(&self) -> bool {
+        let is_unfenced = matches!(self.election, Election::Anyone | Election::BestReachable);
+        is_unfenced && !self.waits_for_all() || self.has_impostors() && self.commits_alone()
+    }
+
     /// Whether a replica can become leader although the members have removed it.
     pub(crate) const fn has_impostors(&self) -> bool {
         self.owns_epochs() && !matches!(self.election, Election::Never)

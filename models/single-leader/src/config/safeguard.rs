@@ -58,6 +58,8 @@ holdfast_contract::safeguards! {
     CaughtUpBeforeInSync,
     /// A recovering replica neither votes nor starts an election.
     NoVoteInDoubt,
+    /// A candidate counts no vote from before its disk lost data.
+    LostVotesUncounted,
     /// A recovering replica acknowledges no entries.
     NoAckInDoubt,
     /// A recovering replica does not confirm a leader for reads.

@@ -58,7 +58,7 @@ fn voters(outage: &Outage) -> ReplicaSet {
 
 impl SingleLeader {
     fn acknowledges(&self, outage: &Outage) -> bool {
-        let counts = self.counts_recovering() && self.controller().is_none();
+        let counts = self.readmits();
         let members = outage.members;
         let present = if counts { members.difference(outage.down) } else { voters(outage) };
         let evicts = self.eviction == Eviction::Local

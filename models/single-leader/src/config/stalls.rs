@@ -23,12 +23,6 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
         &[(PROGRESS, "in-sync-set-runs-empty"), (CONVERGENCE, "in-sync-set-runs-empty")],
     ),
     Limit::new(
-        "rejoin",
-        "a replica that was restored from a backup votes for a second leader of one epoch",
-        SingleLeader::votes_twice,
-        &[(PROGRESS, "two-leaders-share-a-follower")],
-    ),
-    Limit::new(
         "persistence",
         "a restart erases a vote, so that one epoch has two leaders, and each needs the other, for example because all followers must acknowledge or the rest are lost",
         |it, faults| it.erases_votes(faults) && it.replicas >= 3 && it.needs_its_rival(faults),
@@ -55,12 +49,6 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
         },
         &[(PROGRESS, "backup-names-a-removed-member")],
     ),
-    Limit::new(
-        "witnesses",
-        "an election needs a witness, which knows of an entry that a restored disk has lost",
-        |it, faults| it.needs_a_witness(faults) && faults.restored_disks > 0,
-        &[(PROGRESS, "witness-outlives-a-restored-copy")],
-    ),
 ];
 
 impl SingleLeader {
@@ -79,11 +67,5 @@ impl SingleLeader {
             && !matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. });
         let is_stranded = faults.lost_disks() > 0 && self.election == Election::Majority;
         copies > majority(members) || is_stranded && !serves_alone
-    }
-
-    fn needs_a_witness(&self, faults: &Faults) -> bool {
-        let members = faults.fewest_members;
-        !self.witnesses.is_empty()
-            && members.saturating_sub(self.witnesses.len()) < majority(members)
     }
 }

@@ -3,15 +3,17 @@
 //! ```text
 //! replication  leader     --Append-->           follower    new entries; also sent on each heartbeat
 //!              follower   --Appended-->         leader      the logs match up to this position
-//!              follower   --AppendedInDoubt-->  leader      they match, but the follower is recovering
 //!              follower   --NotAppended-->      leader      they do not match: resend from here, or send a snapshot
-//!              leader     --AppendedInDoubt-->  follower    a reminder: the follower has acknowledged more than it has
 //!              leader     --Snapshot-->         follower    the snapshot and the whole log; answered by Appended
+//! recovery     follower   --AppendedInDoubt-->  leader      the logs match, but the follower is recovering
+//!              leader     --Remind-->           follower    the follower has acknowledged more than it has
+//!              leader     --Readmit-->          follower    outside Raft, ends the follower's recovery
 //! election     candidate  --RequestVote-->      member      asks for a vote
 //!              member     --Vote-->             candidate   answers that request
 //!              follower   --PreVote-->          member      asks whether the member would vote for the follower
 //!              member     --PreVoted-->         follower    the member would
 //!              leader     --TakeOver-->         follower    asks the follower to start an election at once
+//!              replica    --NewerEpoch-->       replica     spreads an epoch that the receiver may have missed
 //! reads        leader     --Confirm-->          member      asks whether the sender is still the leader
 //!              member     --Confirmed-->        leader      the member knows of no later epoch
 //! registry     leader     --Propose-->          controller  proposes a new in-sync set
@@ -54,6 +56,9 @@ pub enum Message {
         /// The position up to which the follower may apply the log, normally the leader's commit
         /// index.
         commit: LogPosition,
+        /// The leader's incarnation, by which a follower recognises a message from before the
+        /// leader lost its disk.
+        incarnation: u64,
     },
     /// A follower acknowledges that its log matches the leader's up to `position`.
     /// [`crate::AckMeans`] decides whether the follower has synced those entries by then.
@@ -91,6 +96,9 @@ pub enum Message {
         /// The position up to which the follower may apply the log, normally the leader's commit
         /// index.
         commit: LogPosition,
+        /// The leader's incarnation, by which a follower recognises a message from before the
+        /// leader lost its disk.
+        incarnation: u64,
     },
     /// A candidate asks a member for its vote, and gives its last log id in `last`.
     RequestVote {
@@ -98,15 +106,19 @@ pub enum Message {
         epoch: Epoch,
         /// The epoch and position of the candidate's last log entry.
         last: LogMark,
+        /// The candidate's incarnation. A candidate that has lost its disk may start a second
+        /// election in one epoch, and this number distinguishes the two.
+        incarnation: u64,
     },
     /// A member answers a candidate's request for a vote. If elections need only a majority, a
-    /// refusal is not sent. A `Vote` with `granted = false` also serves to inform a replica of a
-    /// later epoch.
+    /// refusal is not sent.
     Vote {
         /// The epoch of the election.
         epoch: Epoch,
         /// Whether the member votes for the candidate.
         granted: bool,
+        /// The incarnation in the `RequestVote` that this message answers.
+        incarnation: u64,
     },
     /// Before it answers reads, the leader asks a member to confirm that no later leader exists
     /// (Raft's read index).
@@ -149,23 +161,17 @@ pub enum Message {
     /// in-sync set.
     Announce(Registry),
     /// A recovering follower reports that its log matches up to `position`. The report does not
-    /// count as an acknowledgement. If `nonce` is 0, the message instead goes from the leader to a
-    /// follower, as a *reminder*.
-    ///
-    /// A reminder says that the follower has earlier acknowledged `position`, in `incarnation`. A
-    /// follower whose log is shorter learns from it that its disk has lost data.
+    /// count as an acknowledgement.
     AppendedInDoubt {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The position up to which the two logs match. If the leader sends this message so that a
-        /// follower can detect lost data, it is the position that the follower acknowledged
-        /// earlier.
+        /// The position up to which the two logs match.
         position: LogPosition,
         /// The follower's incarnation, a counter that grows whenever the follower may have lost
         /// entries.
         incarnation: u64,
         /// The number that identifies the follower's recovery from data loss. The leader has to
-        /// write this number to the log. It is 0 if the leader is the sender.
+        /// write this number to the log.
         nonce: u64,
     },
     /// A follower whose election timeout has fired asks a member whether it would vote for that
@@ -189,5 +195,30 @@ pub enum Message {
         /// The epoch and position of the leader's last log entry. A follower whose log is less up
         /// to date ignores the message, and waits for its election timeout.
         last: LogMark,
+    },
+    /// A replica tells another one its epoch, so that a leader or candidate of an earlier epoch
+    /// stops waiting for it.
+    NewerEpoch {
+        /// The sender's epoch.
+        epoch: Epoch,
+    },
+    /// The leader reminds a follower of what it has acknowledged. A follower whose log is shorter
+    /// learns from this that its disk has lost data.
+    Remind {
+        /// The leader's epoch.
+        epoch: Epoch,
+        /// The position that the follower has acknowledged.
+        position: LogPosition,
+        /// The follower's incarnation in that acknowledgement.
+        incarnation: u64,
+    },
+    /// The leader ends a follower's recovery, where the commit index cannot show that it is over.
+    Readmit {
+        /// The leader's epoch.
+        epoch: Epoch,
+        /// The position up to which the follower has reported that the two logs match.
+        position: LogPosition,
+        /// The follower's incarnation in that report.
+        incarnation: u64,
     },
 }

@@ -1,10 +1,9 @@
 //! The entry points of the state machine. They start a participant, and pass each input to its
 //! handler.
 
-use super::recovery::lost_disk::REMINDER;
 use super::state::{Controller, Durable, Replica, Role};
 use super::turn::Turn;
-use crate::{Message, Monitor, Participant, Registry, Remembered, SingleLeader, Timer};
+use crate::{Message, Monitor, Participant, Registry, Remembered, Safeguard, SingleLeader, Timer};
 use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings};
 #[cfg(feature = "model-checking")]
 use holdfast_contract::renaming::Renamer;
@@ -152,7 +151,7 @@ impl Turn<'_> {
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         let failover = self.policy.failover();
         match message {
-            Message::Append { epoch, previous, entries, commit } => {
+            Message::Append { epoch, previous, entries, commit, incarnation: _ } => {
                 self.on_append(from, epoch, previous, entries, commit);
             }
             Message::Appended { epoch, position, .. } if from == self.me => {
@@ -161,8 +160,11 @@ impl Turn<'_> {
             Message::Appended { epoch, position, incarnation } => {
                 self.on_answer(from, epoch, |turn| turn.on_appended(from, position, incarnation));
             }
-            Message::AppendedInDoubt { epoch, position, incarnation, nonce: REMINDER } => {
+            Message::Remind { epoch, position, incarnation } => {
                 self.on_reminder(epoch, position, incarnation);
+            }
+            Message::Readmit { epoch, position, incarnation } => {
+                self.on_readmit(from, epoch, position, incarnation);
             }
             Message::AppendedInDoubt { epoch, position, incarnation, nonce } => {
                 if self.observe_epoch(epoch) {
@@ -174,13 +176,18 @@ impl Turn<'_> {
             Message::NotAppended { epoch, resume, incarnation } => {
                 self.on_answer(from, epoch, |turn| turn.on_not_appended(from, resume, incarnation));
             }
-            Message::Snapshot { epoch, snapshot, entries, commit } => {
+            Message::Snapshot { epoch, snapshot, entries, commit, incarnation: _ } => {
                 self.on_snapshot(from, epoch, snapshot, entries, commit);
             }
-            Message::RequestVote { epoch, last } => {
-                failover.on_request_vote(self, from, epoch, last)
+            Message::RequestVote { epoch, last, incarnation } => {
+                failover.on_request_vote(self, from, (epoch, incarnation), last);
             }
-            Message::Vote { epoch, granted } => failover.on_vote(self, from, epoch, granted),
+            // ignored: the vote is for an election that this replica started before it lost data.
+            Message::Vote { incarnation, .. }
+                if incarnation != self.replica.durable.incarnation
+                    && self.policy.has(Safeguard::LostVotesUncounted) => {}
+            Message::Vote { epoch, granted, .. } => failover.on_vote(self, from, epoch, granted),
+            Message::NewerEpoch { epoch } => failover.on_newer_epoch(self, from, epoch),
             // ignored: only Raft has pre-votes and leadership transfer.
             Message::PreVote { .. } | Message::TakeOver { .. }
                 if !self.policy.elects_by_majority() => {}

@@ -97,26 +97,15 @@ impl SingleLeader {
         is_covered && remembers && !under.expires_keys()
     }
 
-    /// Whether each disk that forgets is doubted, and no vote counts for a later candidacy.
+    /// Whether each replica whose disk loses synced data recovers first.
     fn recovers_as_proved(&self, environment: &Environment) -> bool {
         let is_doubted = match self.rejoin {
             Rejoin::Trusted => false,
             Rejoin::InDoubt => !environment.unnoticed,
             Rejoin::AlwaysInDoubt => self.members.len() >= 3 || !environment.unnoticed,
         };
-        let FaultBudget { amnesias, forgets, .. } = environment.faults;
-        self.runs_as_raft()
-            && self.recovers_as_raft()
-            && is_doubted
-            && amnesias == 0
-            && self.needs_no_binding(forgets)
-    }
-
-    /// Whether it makes no difference that the model's networks let an answer reach a later start,
-    /// which nodes do not. A candidate and its voter have to forget, and among three that leaves no
-    /// majority.
-    pub(crate) const fn needs_no_binding(&self, forgets: u8) -> bool {
-        forgets <= 1 || self.replicas <= 3
+        let FaultBudget { amnesias, .. } = environment.faults;
+        self.runs_as_raft() && self.recovers_as_raft() && is_doubted && amnesias == 0
     }
 
     /// Whether majorities decide, of members that change one by one.

@@ -172,6 +172,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
         "Does an epoch have one leader if a delayed vote reaches its candidate after the disks of voter and candidate have both lost that election?"
         FIVE_IN_DOUBT, TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;
         reached ANOTHER_REPLICA_LEADS;
+        holds ONE_LEADER_PER_EPOCH, STEPS_ARE_PROVED;
+
+    "vote-names-no-election"
+        "Does an epoch have one leader after the same faults, if the candidate does not compare the incarnation in that vote?"
+        without(Safeguard::LostVotesUncounted, FIVE_IN_DOUBT), TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;
+        reached ANOTHER_REPLICA_LEADS;
         violated ONE_LEADER_PER_EPOCH 17;
 
     "vote-ends-with-its-connection"

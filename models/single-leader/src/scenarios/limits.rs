@@ -60,7 +60,19 @@ const TWO_LEADERS_OF_ONE_EPOCH: &[Client] = &[client(&[
     write("x", "2", 0),
 ])];
 
-/// Replica 2 loses its vote for replica 1, recovers from replica 0 alone, and votes for that one.
+/// The controller appoints replica 2, and loses that with its disk.
+const APPOINTMENT_IS_LOST: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Copy(3),
+        Stage::Isolate(&[0, 1]),
+        Stage::TimeOut(3, "2"),
+        Stage::Send(Ask::Write("x", "2"), 2),
+        Stage::Crash(3, Crash::Forgetful),
+    ]),
+    0,
+)])];
+
+/// Replica 2 loses its vote for replica 1, and tries to recover from replica 0 alone.
 const RECOVERED_BY_THE_DEPOSED: &[Client] = &[client(&[call(
     &Directive::Prepare(&[
         Stage::Copy(2),
@@ -122,10 +134,10 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         violated REPLICAS_CONVERGE_WHEN_CALM 18;
 
     "degraded-leader-ends-a-recovery"
-        "Does a restored replica vote only once in an epoch, if a deposed leader degrades and ends its recovery?"
-        SingleLeader { ack_timeout: AckTimeout::Degrade, ..MAJORITY }, IN_ORDER, RECOVERED_BY_THE_DEPOSED;
+        "Does a restored replica vote only once in an epoch, if a deposed leader degrades and commits its recovery entry?"
+        SingleLeader { ack_timeout: AckTimeout::Degrade, rejoin: Rejoin::InDoubt, ..MAJORITY }, IN_ORDER, RECOVERED_BY_THE_DEPOSED;
         reached ANOTHER_REPLICA_LEADS;
-        violated ONE_LEADER_PER_EPOCH 13, REPLICAS_CONVERGE_WHEN_CALM 13;
+        holds ONE_LEADER_PER_EPOCH, REPLICAS_CONVERGE_WHEN_CALM;
 
     "backup-lacks-the-newest-member"
         "Do replicas converge if the leader replaces its follower, and then returns to an earlier backup?"
@@ -212,7 +224,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         "Does a synchronous write survive if a replica promotes itself, and is restored before the others hear of that?"
         SingleLeader { replicas: 2, members: ReplicaSet::first(2), rejoin: Rejoin::InDoubt, ..SYNCHRONOUS.settings },
         CALM.arriving_once().with_suspicions(1).suspected_by(&[1]).with_older_copies(1), &[client(&[write("x", "1", 0)])];
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 10;
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "controller-returns-to-a-backup"
         "Does an acknowledged write survive if the controller is restored from a backup that lists an evicted replica as in sync?"
@@ -236,6 +249,16 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         "Do replicas converge if a replica that was restored from a backup votes for a second leader of one epoch?"
         MAJORITY, IN_ORDER, TWO_LEADERS_OF_ONE_EPOCH;
         violated REPLICAS_CONVERGE_WHEN_CALM 8;
+
+    "unnoticed-copy-votes-twice"
+        "Do replicas converge if a replica does not detect that it was restored, and votes for a second leader of one epoch?"
+        SingleLeader { rejoin: Rejoin::InDoubt, ..MAJORITY }, IN_ORDER.unnoticed(), TWO_LEADERS_OF_ONE_EPOCH;
+        violated REPLICAS_CONVERGE_WHEN_CALM 8;
+
+    "controller-repeats-an-epoch"
+        "Do replicas converge if the controller is restored from a backup, and appoints a second leader of one epoch?"
+        in_sync(3, 1), controlled(3).with_suspicions(1).suspected_by(&[3]).in_order(), APPOINTMENT_IS_LOST;
+        violated REPLICAS_CONVERGE_WHEN_CALM 5;
 
     "two-leaders-share-a-follower"
         "Do writes go on if all followers must acknowledge, and a restored replica has elected two leaders of one epoch?"

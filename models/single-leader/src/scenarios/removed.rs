@@ -3,7 +3,7 @@
 use super::membership::{add_replica, remove};
 use super::*;
 use crate::AckMeans;
-use holdfast_cluster::script::call;
+use holdfast_cluster::script::{Amended, call};
 use holdfast_cluster::{Crash, Directive, Stage};
 
 const fn electing(election: Election, replicas: u8) -> SingleLeader {
@@ -14,6 +14,8 @@ const fn electing(election: Election, replicas: u8) -> SingleLeader {
 const fn growing(policy: SingleLeader) -> SingleLeader {
     SingleLeader { members: ReplicaSet::first(policy.replicas - 1), ..policy }
 }
+
+const FORCED_REMOVAL: Amended = Amended::new(Ask::RemoveReplica(0)).quorums(None, Some(1));
 
 const FENCED_ASYNCHRONOUS: SingleLeader =
     SingleLeader { ack: AckRule::Asynchronous, ..electing(Election::Fenced, 2) };
@@ -48,13 +50,15 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
         "Do replicas converge if two of them are removed, and one then takes over and is asked to remove the last member?"
         electing(Election::BestReachable, 3), suspicions(2).suspected_by(&[1, 2]).in_order(),
         &[client(&[remove(2, 0), remove(0, 0), write("x", "1", 1), remove(1, 2), write("x", "2", 2)])];
-        violated REPLICAS_CONVERGE_WHEN_CALM 28;
+        reached ANOTHER_REPLICA_LEADS, MEMBERS_CHANGE;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "removed-replica-commits-alone"
         "With fenced elections and asynchronous writes, do replicas converge if a removed one takes over and is asked to remove its predecessor?"
         SingleLeader { ack: AckRule::Asynchronous, ..electing(Election::Fenced, 3) },
         suspicions(1).in_order(), &[client(&[remove(2, 0), write("x", "1", 0), remove(0, 2)])];
-        violated REPLICAS_CONVERGE_WHEN_CALM 15;
+        reached ANOTHER_REPLICA_LEADS, MEMBERS_CHANGE;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "removed-pair-commits-together"
         "If one follower must acknowledge, do replicas converge after two removed ones have taken over and are asked to remove a member?"
@@ -73,7 +77,15 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
             remove(0, 2),
             write("x", "2", 2),
         ])];
-        violated REPLICAS_CONVERGE_WHEN_CALM 9;
+        reached ANOTHER_REPLICA_LEADS, MEMBERS_CHANGE;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
+
+    "forced-removal-forms-a-cluster"
+        "Do replicas converge if a removed one takes over, and an operator forces it to remove its predecessor?"
+        SingleLeader { ack: AckRule::Asynchronous, ..electing(Election::Fenced, 3) },
+        suspicions(1).in_order(),
+        &[client(&[remove(2, 0), write("x", "1", 0), call(&FORCED_REMOVAL, 2)])];
+        violated REPLICAS_CONVERGE_WHEN_CALM 15;
 
     "leaver-vetoes-after-a-power-failure"
         "With fenced elections, does the cluster serve again if both members have acknowledged the leader's removal from memory, and lose power?"

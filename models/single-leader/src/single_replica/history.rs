@@ -116,6 +116,7 @@ impl AssumedHistory {
                         snapshot,
                         entries,
                         commit: LogPosition(commit as u64),
+                        incarnation: epoch.0 - 1,
                     };
                     all.push(reign.says(message, end.max(commit)));
                 }
@@ -184,7 +185,13 @@ impl Leadership {
 
     fn entries(&self, start: usize, end: usize, commit: usize) -> Message {
         let (entries, commit) = (self.log[start..end].to_vec(), LogPosition(commit as u64));
-        Message::Append { epoch: self.epoch, previous: self.mark(start), entries, commit }
+        Message::Append {
+            epoch: self.epoch,
+            previous: self.mark(start),
+            entries,
+            commit,
+            incarnation: self.epoch.0 - 1,
+        }
     }
 
     /// `message`, which it has sent with at least so many entries in its log.

@@ -128,10 +128,14 @@ impl Cast {
             for (incarnation, position) in
                 [(0, last.next()), (own, last), (own, last.next()), (own + 1, last)]
             {
-                sent.push((
-                    leader,
-                    Message::AppendedInDoubt { epoch, position, incarnation, nonce: 0 },
-                ));
+                sent.push((leader, Message::Remind { epoch, position, incarnation }));
+            }
+            // A leader readmits only a follower that has its entries. A message may be outdated.
+            let position = last;
+            let has_followed = replica.durable.log.last_mark().epoch == epoch;
+            let current = (self.policy.readmits() && has_followed).then_some(own);
+            for incarnation in current.into_iter().chain([own + 1]) {
+                sent.push((leader, Message::Readmit { epoch, position, incarnation }));
             }
         }
     }
@@ -142,7 +146,8 @@ impl Cast {
             epochs.flat_map(|epoch| self.history.marks().map(move |last| (epoch, last)))
         {
             for rival in rivals.iter().filter(|_| last.epoch < epoch) {
-                sent.push((rival, Message::RequestVote { epoch, last }));
+                let incarnation = last.position.0 % 2;
+                sent.push((rival, Message::RequestVote { epoch, last, incarnation }));
             }
             // One asks for pre-votes, in the epoch before.
             for rival in rivals
@@ -182,13 +187,17 @@ impl Cast {
         let Role::Candidate(candidate) = &replica.role else { return };
         let may_win = epoch > self.history.epoch() && self.is_complete(replica);
         for voter in self.next_after(candidate.granted) {
-            sent.extend(may_win.then_some((voter, Message::Vote { epoch, granted: true })));
-            // Answers to its last candidacy, and refusals: of this one, or with a later epoch.
-            sent.push((voter, Message::Vote { epoch: Epoch(epoch.0 - 1), granted: true }));
+            let incarnation = replica.durable.incarnation;
+            let vote = |epoch, granted, incarnation| {
+                (voter, Message::Vote { epoch, granted, incarnation })
+            };
+            sent.extend(may_win.then_some(vote(epoch, true, incarnation)));
+            sent.push(vote(epoch, false, incarnation));
+            // Answers to its earlier candidacies, one of which it may have lost with its disk.
+            sent.push(vote(Epoch(epoch.0 - 1), true, incarnation));
+            sent.extend(incarnation.checked_sub(1).map(|lost| vote(epoch, true, lost)));
             sent.push((voter, Message::PreVoted { epoch: Epoch(epoch.0 - 1) }));
-            sent.extend(
-                [epoch, epoch.next()].map(|epoch| (voter, Message::Vote { epoch, granted: false })),
-            );
+            sent.extend([epoch, epoch.next()].map(|epoch| (voter, Message::NewerEpoch { epoch })));
         }
     }
 
@@ -237,10 +246,16 @@ impl Cast {
             let entries = vec![LogEntry { epoch, command: Command::NewEpoch }];
             sent.push((
                 from,
-                Message::Append { epoch, previous, entries, commit: previous.position.next() },
+                Message::Append {
+                    epoch,
+                    previous,
+                    entries,
+                    commit: previous.position.next(),
+                    incarnation: 0,
+                },
             ));
             if self.policy.controller().is_none() {
-                sent.push((from, Message::RequestVote { epoch, last: previous }));
+                sent.push((from, Message::RequestVote { epoch, last: previous, incarnation: 0 }));
             }
         }
         if self.policy.elects_by_majority() {

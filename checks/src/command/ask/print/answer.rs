@@ -140,8 +140,7 @@ fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Resu
     let is_of_reads =
         Guarantee::called(name).is_some() && !report.asked.iter().any(|it| of_writes.contains(it));
     let copies = copies.filter(|_| is_of_writes || is_of_reads || name == INTERSECTION.0);
-    let types = remarks::one_type(report.configuration).filter(|_| is_of_writes);
-    let all = [machines, copies, types].into_iter().flatten();
+    let all = [machines, copies].into_iter().flatten();
     let mut all = all.filter(|_| report.words.product.is_none());
     all.try_for_each(|it| put(out, Tone::Open, it))
 }

@@ -39,8 +39,8 @@ fn set_commands_read_and_change_single_members() {
     let number = Response::Integer;
     let empty = Outcome::Found(None);
     for (words, found, then, expected) in [
-        ("SADD s b c c d", &set, &Outcome::Done, (number(2), 2)),
-        ("SADD s a b", &set, &Outcome::Done, (number(0), 0)),
+        ("SADD s b c c d", &set, &Outcome::Done, (number(2), 3)),
+        ("SADD s a b", &set, &Outcome::Done, (number(0), 2)),
         ("SADD s a", &empty, &Outcome::Done, (number(1), 1)),
         ("SREM s a", &set, &member, (number(1), 1)),
         ("SREM s x y", &set, &empty, (number(0), 2)),

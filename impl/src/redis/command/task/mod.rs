@@ -49,7 +49,7 @@ enum Form {
     Each(Box<Each>),
     /// The operations on all keys, as one transaction.
     Together(Box<Together>),
-    /// `SADD`: read the set, then add the missing members and return their number.
+    /// `SADD`: read the set, add all members, and return the number of new ones.
     Include { members: BTreeSet<Value>, included: Option<i64> },
     /// A read-modify-write command: read, then compare-and-set.
     Change { edit: Edit, tries: u8, pending: Option<Response>, read: Freshness },
@@ -349,7 +349,7 @@ impl Task {
                 Step::Answer(each.gather.answer(self.keys.first(), outcomes, &self.shown))
             }
             Form::Include { included: Some(count), .. } => Step::Answer(Response::Integer(*count)),
-            Form::Include { .. } => self.include_others(outcomes),
+            Form::Include { .. } => self.include_all(outcomes),
             Form::Watch { .. } => Step::Answer(Response::OK),
             Form::Together(_) | Form::Unwatch(_) | Form::Typed(..) => Step::Answer(unexpected()),
             Form::Change { pending: Some(response), .. }
@@ -365,22 +365,21 @@ impl Task {
         }
     }
 
-    /// Adds the members that the set lacks.
-    fn include_others(&mut self, outcomes: Vec<Outcome>) -> Step {
+    /// Adds even the members that the set has. Another replica may have removed them, and only a
+    /// new addition wins over that removal.
+    fn include_all(&mut self, outcomes: Vec<Outcome>) -> Step {
         let (Form::Include { members: wanted, included }, Some(key)) =
             (&mut self.form, self.keys.first())
         else {
             return Step::Answer(unexpected());
         };
-        match members(outcomes, &self.shown) {
-            // The members are sorted.
-            Ok(found) => wanted.retain(|member| found.binary_search(member).is_err()),
+        let found = match members(outcomes, &self.shown) {
+            Ok(found) => found,
             Err(wrong) => return Step::Answer(wrong),
-        }
-        *included = Some(length(wanted.len()));
-        if wanted.is_empty() {
-            return Step::Answer(Response::Integer(0));
-        }
+        };
+        // The members are sorted.
+        *included =
+            Some(length(wanted.iter().filter(|it| found.binary_search(it).is_err()).count()));
         let include = |element| Operation::Edit {
             key: key.clone(),
             edit: vocabulary::Edit::Include(element),

@@ -95,7 +95,7 @@ impl Clock {
         at: impl Fn(&Key) -> Option<&'a Value>,
     ) -> Option<Reading> {
         self.serves(batch).then(|| {
-            // A leader of an earlier release stores the request, and leaves the time as it was.
+            // A log from release 0.3.0 may hold the request itself, and an outdated time.
             let logged = at(&Reserved::TimeOfDay.key())
                 .filter(|_| at(&Reserved::TimeRequest.key()).is_none());
             let logged = logged.and_then(Value::as_number).map(i64::unsigned_abs);

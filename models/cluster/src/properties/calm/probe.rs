@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use holdfast_contract::consistency::Record;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId};
-use holdfast_reference::{missing_unseen, missing_update, shows_only_acknowledged};
+use holdfast_reference::{
+    missing_despite_local_resets, missing_unseen, missing_update, shows_only_acknowledged,
+};
 
 use super::Recovering;
 use super::pause::{Pause, Pauses, Reads};
@@ -38,6 +40,11 @@ pub trait Replicated: Recovering {
         let _ = has_contexts;
         false
     }
+
+    /// Whether the deletion of a counter removes only the additions that its replica has applied.
+    fn resets_locally(&self) -> bool {
+        false
+    }
 }
 
 impl<P: Replicated> Property<P> {
@@ -63,15 +70,24 @@ pub(crate) fn passes<P: Replicated>(view: &View<'_, P>, check: Check) -> bool {
     let keeps_siblings = view.protocol().keeps_siblings(has_contexts);
     let some_have_contexts = view.terms().any(|it| it.context.is_some());
     let takes_only_seen = view.protocol().keeps_siblings(some_have_contexts);
+    let resets_locally = view.protocol().resets_locally();
     let (copy, on_disk) = (P::copy, P::on_disk);
-    let typed =
-        Data { copy, on_disk, has_read_quorums, keeps_siblings, takes_only_seen, cache: None };
+    let typed = Data {
+        copy,
+        on_disk,
+        has_read_quorums,
+        keeps_siblings,
+        takes_only_seen,
+        resets_locally,
+        cache: None,
+    };
     let erased = Data::<crate::erased::Erased> {
         copy: |view, replica, key| view.typed(|view| P::copy(view, replica, key)),
         on_disk: |durable, key| P::on_disk(durable.typed(), key),
         has_read_quorums,
         keeps_siblings,
         takes_only_seen,
+        resets_locally,
         cache: view.erased().and_then(|it| it.protocol().calm_periods.clone()),
     };
     let result = reach_with(view, Goal::Probe(check), Some((typed, erased)));
@@ -181,7 +197,9 @@ impl<'a, P: Protocol> Probe<'a, P> {
         };
         let is_loss =
             |it: &&Record| !(self.data.takes_only_seen && it.changed_nothing() && has_context(it));
-        missing_update(history, key, versions).filter(is_loss).or_else(sibling)
+        let missing =
+            if self.data.resets_locally { missing_despite_local_resets } else { missing_update };
+        missing(history, key, versions).filter(is_loss).or_else(sibling)
     }
 
     pub(super) fn require_writable(&self, count: usize) -> Result<(), String> {

@@ -71,6 +71,7 @@ pub(crate) struct Data<P: Protocol> {
     pub(crate) keeps_siblings: bool,
     /// Whether a `Take` may remove only the values that it has seen, and so none if it finds none.
     pub(crate) takes_only_seen: bool,
+    pub(crate) resets_locally: bool,
     pub(crate) cache: Option<Arc<Cache<P>>>,
 }
 

@@ -56,7 +56,13 @@ impl Cast {
         let mut append = |entries| {
             sent.push((
                 from,
-                Message::Log(single_leader::Message::Append { epoch, previous, entries, commit }),
+                Message::Log(single_leader::Message::Append {
+                    epoch,
+                    previous,
+                    entries,
+                    commit,
+                    incarnation: 0,
+                }),
             ))
         };
         if previous.position.0 >= length && previous.epoch == epoch {

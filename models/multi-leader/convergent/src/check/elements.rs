@@ -30,6 +30,12 @@ pub(crate) fn removes_knowingly(view: &Moment<'_>, before: &Replica, after: &Rep
     // A ring or a star relays a state if the event is gone.
     let merges_a_state = view.protocol().topology != Topology::AllToAll
         && !after.durable.delivered.is_subset(&with_events);
+    let is_at = |key, element: Option<&_>, addition| {
+        let mut all = before.durable.cells.get(key).into_iter().flat_map(|cell| cell.set.0.iter());
+        all.any(|(it, dots)| {
+            element.is_none_or(|element| element == it) && dots.contains(&addition)
+        })
+    };
     was_shown.difference(&is_shown).all(|gone| {
         if !exchanges_events(view) || merges_a_state {
             // States do not name their updates. The replica has taken the removal itself, or learns
@@ -42,6 +48,13 @@ pub(crate) fn removes_knowingly(view: &Moment<'_>, before: &Replica, after: &Rep
             Change::Exclude { additions, .. } => {
                 additions.contains(gone) && event.past.contains(*gone)
             }
+            Change::Clear { beside, .. } => {
+                !beside.contains(gone)
+                    && event.past.contains(*gone)
+                    && is_at(&event.key, None, *gone)
+            }
+            // The new addition takes the place of the earlier one, so the element stays.
+            Change::Include(it) => event.past.contains(*gone) && is_at(&event.key, Some(it), *gone),
             _ => false,
         })
     })

@@ -28,14 +28,12 @@ impl Narrate for Convergent {
             Message::Want(want) => {
                 format!("I lack the escrow right to take {} from {}", want.lacking, want.key)
             }
-            Message::Recover { told: None, .. } => {
-                "my disk may have lost updates: send me your state".to_owned()
-            }
-            Message::Recover { told: Some(told), .. } => {
-                format!("our merged state is {}", told.delivered)
-            }
-            Message::Recovered { told: Some(told), .. } => format!("I have {}", told.delivered),
-            Message::Recovered { told: None, .. } => "I have stored the merged state".to_owned(),
+            Message::Recovery(message) => match message.state() {
+                Some(told) => format!("{}, with {}", message.narration(), told.delivered),
+                None => message.narration().to_owned(),
+            },
+            Message::Relay(told) | Message::Inspected(told) => format!("I have {}", told.delivered),
+            Message::Inspect => "show me your state".to_owned(),
         }
     }
 
@@ -141,6 +139,8 @@ fn change(event: &Event) -> String {
     match &event.change {
         Change::Write(Some(value)) => format!("write {key} = {value}"),
         Change::Write(None) => format!("delete {key}"),
+        Change::Clear { value: Some(value), .. } => format!("clear {key}, and write {value}"),
+        Change::Clear { value: None, .. } => format!("clear {key}"),
         Change::Add(amount) => format!("add {amount} to {key}"),
         Change::Bring(sum) => {
             format!("{key}: {} added and {} taken by {}", sum.plus, sum.minus, event.dot.replica)

@@ -15,6 +15,7 @@ use super::predicates::Moment;
 use crate::{Baseline, Convergent, Durable, Fork, Message, RegisterRule, Replica};
 use holdfast_cluster::expect_that;
 use holdfast_contract::protocol::{Effects, Input, Protocol};
+use holdfast_contract::recovery::{Attempt, RecoveryMessage, Round};
 use holdfast_contract::vocabulary::{
     ClientId, Context, Key, Operation, Outcome, ReplicaId, Request, RequestId, Terms, Timestamp,
     Value,
@@ -90,21 +91,23 @@ impl Trial<'_> {
         let saved = policy.save(me, &on_copy, fork, Some(&baseline));
         let state_of = |id, peer: &Durable| {
             let mut peer = self.executing(id, peer, &[]);
-            let message = Message::Recover {
-                nonce: 1,
-                told: (contact == Contact::Heard).then(|| on_copy.told()),
-            };
-            self.step(id, &mut peer, Input::Message { from: me, message });
+            if contact == Contact::Heard {
+                let message = Message::Relay(on_copy.told());
+                self.step(id, &mut peer, Input::Message { from: me, message });
+            }
             peer.durable.told()
         };
-        let mut blank = Durable { doubt: Some(1), ..Durable::default() };
+        let mut blank = Durable { doubt: Some(Attempt::first(1)), ..Durable::default() };
         fork.mark(me, &mut blank);
         let mut replica = self.executing(me, &blank, &[]);
-        for has_state in [true, false, false] {
-            let nonce = replica.durable.doubt?;
+        for _ in 0..3 {
+            let (attempt, round) = (replica.durable.doubt?, replica.recovery.round);
             for &(from, peer) in &self.peers {
-                let message =
-                    Message::Recovered { nonce, told: has_state.then(|| state_of(from, peer)) };
+                let message = Message::Recovery(if round == Round::Announce {
+                    RecoveryMessage::Offer(attempt, state_of(from, peer))
+                } else {
+                    RecoveryMessage::Stored(attempt, round)
+                });
                 self.step(me, &mut replica, Input::Message { from, message });
             }
         }
@@ -149,7 +152,7 @@ impl Trial<'_> {
         let mut replica =
             self.executing(further, &Durable { taken: 0, ..self.copy.clone() }, script);
         for &(from, peer) in &self.peers {
-            let message = Message::Recover { nonce: 1, told: Some(peer.told()) };
+            let message = Message::Relay(peer.told());
             self.step(further, &mut replica, Input::Message { from, message });
         }
         replica.durable

@@ -70,7 +70,7 @@ pub(crate) fn applied_writes<'a>(
 /// Whether an update writes a register.
 const fn is_write(event: &Event) -> bool {
     match event.change {
-        Change::Write(_) | Change::Replace { .. } => true,
+        Change::Write(_) | Change::Replace { .. } | Change::Clear { .. } => true,
         Change::Add(_)
         | Change::Bring(_)
         | Change::Include(_)

@@ -12,8 +12,6 @@ use super::predicates::{
     gives_way_knowingly, gives_way_shown, is_merge, replaces_only_shown, shows_two_exceptions,
     swapped, total_of, writes_over,
 };
-use crate::machine::generation::Generation;
-use crate::machine::reuse::is_marker;
 use crate::{Convergent, Replica, SetRule};
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, durable_of, keys};
 use holdfast_cluster::{Property, Subject, common_properties, expect_that, properties};
@@ -213,8 +211,7 @@ properties! { for Convergent;
                     && cell.set.additions().all(is_applied)
                     && cell.text.elements().all(|element| element.name.time <= durable.time)
             });
-            let generations = Generation::BOTH.map(Generation::addition);
-            let mut removed = durable.removed.iter().filter(|(dot, _)| !generations.contains(dot) && !is_marker(**dot));
+            let mut removed = durable.removed.iter();
             let removals_fit = match view.protocol().set {
                 SetRule::Elements | SetRule::Additions => removed.next().is_none(),
                 SetRule::Tombstones => removed.all(|(_, by)| is_applied(*by)),

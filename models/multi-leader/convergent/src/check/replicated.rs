@@ -1,6 +1,6 @@
 //! Shows the replicas' data to the three invariants.
 
-use crate::{Convergent, Kind, RegisterRule};
+use crate::{Cell, Convergent, RegisterRule};
 use holdfast_cluster::View;
 use holdfast_cluster::invariants::Replicated;
 use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId};
@@ -12,12 +12,18 @@ impl Replicated for Convergent {
 
     fn on_disk(durable: &Self::Durable, key: &Key) -> Vec<Outcome> {
         let Some(cell) = durable.cells.get(key) else { return Vec::new() };
-        match cell.kind() {
-            Some(Kind::Register) | None => {
-                cell.register.versions().iter().map(|it| Outcome::Found(it.value.clone())).collect()
-            }
-            Some(Kind::Counter | Kind::Set | Kind::Text) => vec![cell.shown()],
-        }
+        let versions = cell.register.versions().iter().map(|it| Outcome::Found(it.value.clone()));
+        let others = [
+            Cell { counter: cell.counter.clone(), ..Cell::default() },
+            Cell { set: cell.set.clone(), ..Cell::default() },
+            Cell { text: cell.text.clone(), ..Cell::default() },
+        ];
+        let others = others.iter().filter(|it| it.kind().is_some()).map(Cell::shown);
+        versions.chain(others).collect()
+    }
+
+    fn resets_locally(&self) -> bool {
+        true
     }
 
     fn keeps_siblings(&self, has_contexts: bool) -> bool {

@@ -43,7 +43,6 @@ pub(super) const HAZARDS: &[Limit<Convergent>] = &[
         &[
             (DURABILITY, "erasure-overtakes-its-insertion"),
             (CONVERGENCE, "erasure-overtakes-its-insertion"),
-            (DURABILITY, "removal-outlives-its-addition"),
         ],
     ),
 ];
@@ -72,12 +71,6 @@ pub(super) const LIMITS: &[&[Limit<Convergent>]] = &[&[
         "every disk that has received a write is destroyed or restored, and at first there is only one",
         |_, faults| faults.lost_disks() > 0,
         &[(DURABILITY, "design-merging-lost-machine")],
-    ),
-    Limit::new(
-        "",
-        "two replicas concurrently use one key for different types of data, and readers see only one of them",
-        |_, faults| faults.mixed_types,
-        &[(DURABILITY, "counter-hides-a-register")],
     ),
     Limit::new(
         "",

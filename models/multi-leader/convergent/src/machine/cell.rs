@@ -11,8 +11,9 @@ use crate::{Convergent, Counter, Element, Register, RegisterRule, Set, Text, Ver
 use holdfast_contract::vocabulary::{Context, Dot, Outcome, Value};
 
 /// The data stored at one key: a register, a counter, a set or a text. A cell can hold several of
-/// these if replicas concurrently used the key for different types. Readers then see only one type:
-/// a counter takes precedence over a text, a text over a set, and a set over a register.
+/// these if replicas concurrently used the key for different types. A reader with a causal context
+/// then sees all of them as siblings. Other readers see only one type: a counter takes precedence
+/// over a text, a text over a set, and a set over a register.
 ///
 /// [`Kind`] lists the types from the lowest precedence to the highest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -24,7 +25,7 @@ pub struct Cell {
     pub counter: Counter,
     /// The key's data as a set; empty if it has no elements.
     pub set: Set,
-    /// The key's data as a text; empty if nothing was ever inserted.
+    /// The key's data as a text; empty if nothing was ever inserted. It keeps erased elements.
     pub text: Text,
 }
 
@@ -45,13 +46,24 @@ impl Cell {
     /// The type of data that readers see at this key, or `None` if the key holds no data.
     #[must_use]
     pub fn kind(&self) -> Option<Kind> {
+        self.kinds().next()
+    }
+
+    /// Whether the key holds data of several types.
+    #[must_use]
+    pub fn is_mixed(&self) -> bool {
+        self.kinds().nth(1).is_some()
+    }
+
+    /// The types of data at this key, from the highest precedence to the lowest.
+    fn kinds(&self) -> impl Iterator<Item = Kind> {
         let used = [
             (self.counter.is_used(), Kind::Counter),
             (self.text.is_used(), Kind::Text),
             (self.set.is_used(), Kind::Set),
             (self.register.is_used(), Kind::Register),
         ];
-        used.into_iter().find(|(is_used, _)| *is_used).map(|(_, kind)| kind)
+        used.into_iter().filter(|(is_used, _)| *is_used).map(|(_, kind)| kind)
     }
 
     /// The value that readers see if the key is a register or a counter. Sets and texts have no
@@ -84,14 +96,32 @@ impl Cell {
     #[must_use]
     pub fn shown_whole(&self, policy: &Convergent, delivered: &Context) -> (Outcome, Context) {
         match self.kind() {
+            Some(_) if self.is_mixed() => {
+                let keeps_all = policy.register == RegisterRule::KeepAll;
+                let known = if keeps_all { delivered.clone() } else { Context::default() };
+                (Outcome::Siblings(self.values()), known)
+            }
             Some(Kind::Register) | None if policy.register == RegisterRule::KeepAll => {
                 (self.register.shown(), delivered.clone())
             }
             Some(Kind::Text) => (self.shown(), delivered.clone()),
+            // An editor needs the context of a text even after erasing all of it.
+            None if self.text.elements().next().is_some() => (self.shown(), delivered.clone()),
             Some(Kind::Register | Kind::Set | Kind::Counter) | None => {
                 (self.shown(), Context::default())
             }
         }
+    }
+
+    /// The data of all types, in ascending order: the register's siblings, the counter's total, the
+    /// elements of the set, and the text as one value.
+    fn values(&self) -> Vec<Value> {
+        let total = self.counter.is_used().then(|| Value::from(self.counter.value()));
+        let text = Vec::from_iter(self.text.values().flat_map(Value::as_bytes).copied());
+        let text = self.text.is_used().then(|| Value::from(text.as_slice()));
+        let versions = self.register.versions().iter().filter_map(|it| it.value.clone());
+        let all = versions.chain(total).chain(self.set.elements().cloned()).chain(text);
+        Vec::from_iter(BTreeSet::from_iter(all))
     }
 
     /// Applies an update to this key.
@@ -104,9 +134,25 @@ impl Cell {
             Change::Add(amount) => self.counter.add(event.dot.replica, *amount),
             Change::Bring(sum) => self.counter.bring(event.dot.replica, *sum),
             Change::Give { to, rights } => self.counter.give(event.dot.replica, *to, *rights),
-            Change::Include(element) => self.set.include(element, event.dot, memory),
+            Change::Include(element) => {
+                if policy.replaces_additions() {
+                    self.set.forget(element, |dot| event.past.contains(dot));
+                }
+                self.set.include(element, event.dot, memory);
+            }
+            Change::Clear { value, sums, beside } => {
+                let is_cleared = |dot| event.past.contains(dot) && !beside.contains(&dot);
+                self.counter.clear(sums);
+                self.set.clear(is_cleared);
+                self.text.clear(policy, is_cleared, event);
+                self.write(policy, event, value, beside);
+            }
             Change::Exclude { element, additions } => {
                 self.set.exclude(policy.set, element, additions);
+                // An earlier release kept replaced additions, so its events may not list them all.
+                if policy.replaces_additions() {
+                    self.set.forget(element, |dot| event.past.contains(dot));
+                }
             }
             Change::Insert { between, element } => {
                 let value = Some(element.clone());

@@ -41,8 +41,10 @@ impl Convergent {
                 | Message::Have(_)
                 | Message::State(_)
                 | Message::Want(_)
-                | Message::Recover { .. }
-                | Message::Recovered { .. },
+                | Message::Recovery(_)
+                | Message::Relay(_)
+                | Message::Inspect
+                | Message::Inspected(_),
                 later,
             ) => Some(later),
         }
@@ -64,6 +66,9 @@ fn change_bytes(change: &Change) -> usize {
     match change {
         Change::Write(value) => value.as_ref().map_or(0, length),
         Change::Replace { value, beside } => value.as_ref().map_or(0, length) + DOT * beside.len(),
+        Change::Clear { value, sums, beside } => {
+            value.as_ref().map_or(0, length) + DOT * (2 * sums.len() + beside.len())
+        }
         Change::Include(element) => length(element),
         Change::Exclude { element, additions } => length(element) + DOT * additions.len(),
         Change::Insert { element, .. } => length(element) + 2 * DOT,

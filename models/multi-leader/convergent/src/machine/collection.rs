@@ -3,7 +3,7 @@
 
 use super::event::Change;
 use super::step::Turn;
-use crate::{Collection, Convergent, Event, SetRule};
+use crate::{Collection, Convergent, Event, Set, SetRule};
 use holdfast_contract::vocabulary::{Dot, Map, ReplicaId};
 
 impl Convergent {
@@ -24,8 +24,9 @@ impl Convergent {
 
 impl Turn<'_> {
     /// Updates the tombstones after `event` has been applied, so that a removed set element does
-    /// not reappear if the update that added it arrives late.
-    pub(crate) fn remember_removals(&mut self, event: &Event) {
+    /// not reappear if the update that added it arrives late. `before` is the key's set
+    /// without the event.
+    pub(crate) fn remember_removals(&mut self, event: &Event, before: &Set) {
         let durable = &mut self.replica.durable;
         if self.policy.set == SetRule::Context {
             // The update that a tombstone has waited for has arrived. A duplicate of that update is
@@ -45,6 +46,13 @@ impl Turn<'_> {
                     }
                 }
             }
+            (Change::Clear { beside, .. }, SetRule::Tombstones) => {
+                for addition in
+                    before.additions().filter(|it| event.past.contains(*it) && !beside.contains(it))
+                {
+                    note_removal(&mut durable.removed, addition, event.dot);
+                }
+            }
             (Change::Exclude { .. }, SetRule::Elements | SetRule::Additions)
             | (
                 Change::Write(_)
@@ -54,6 +62,7 @@ impl Turn<'_> {
                 | Change::Insert { .. }
                 | Change::Erase(_)
                 | Change::Replace { .. }
+                | Change::Clear { .. }
                 | Change::Give { .. },
                 _,
             ) => {}

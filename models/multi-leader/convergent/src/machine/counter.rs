@@ -16,6 +16,8 @@ pub struct Counter {
     /// For each pair of giver and receiver, the total escrow quota (permission to decrement)
     /// transferred so far. Totals only grow.
     pub(crate) given: BTreeMap<(ReplicaId, ReplicaId), u64>,
+    /// The part of each replica's sum that deletions of the key have removed.
+    pub(crate) cleared: BTreeMap<ReplicaId, Sum>,
 }
 
 /// One replica's share of a counter: the total of its increments, and the total of its decrements.
@@ -42,6 +44,11 @@ impl Sum {
         }
     }
 
+    /// The greater of each total.
+    pub(crate) fn joined(self, other: Self) -> Self {
+        Self { plus: self.plus.max(other.plus), minus: self.minus.max(other.minus) }
+    }
+
     /// The increments minus the decrements.
     #[must_use]
     pub(crate) fn total(self) -> i128 {
@@ -50,10 +57,19 @@ impl Sum {
 }
 
 impl Counter {
-    /// Whether any replica has incremented or decremented the counter.
+    /// A counter with these `sums` and transfers of escrow quota, which was never deleted.
+    #[must_use]
+    pub const fn new(
+        sums: BTreeMap<ReplicaId, Sum>,
+        given: BTreeMap<(ReplicaId, ReplicaId), u64>,
+    ) -> Self {
+        Self { sums, given, cleared: BTreeMap::new() }
+    }
+
+    /// Whether the counter has an update that no deletion has removed.
     #[must_use]
     pub(crate) fn is_used(&self) -> bool {
-        !self.sums.is_empty()
+        self.sums.iter().any(|(replica, sum)| self.cleared.get(replica) != Some(sum))
     }
 
     /// The value that readers see: the total, clamped to the range of `i64`.
@@ -64,10 +80,11 @@ impl Counter {
         i64::try_from(total).unwrap_or(nearest)
     }
 
-    /// The increments minus the decrements, over all replicas.
+    /// The increments minus the decrements, over all replicas, without the deleted ones.
     #[must_use]
     pub fn total(&self) -> i128 {
-        self.sums.values().map(|sum| sum.total()).sum()
+        let total = |sums: &BTreeMap<_, Sum>| sums.values().map(|sum| sum.total()).sum::<i128>();
+        total(&self.sums) - total(&self.cleared)
     }
 
     /// The increments and decrements that `replica` has accepted.
@@ -117,9 +134,15 @@ impl Counter {
     /// Raises the stored totals of the increments and decrements of `replica` to the totals in
     /// `sum`. A duplicate or outdated `sum` changes nothing.
     pub(crate) fn bring(&mut self, replica: ReplicaId, sum: Sum) {
-        let own = self.of(replica);
-        let sum = Sum { plus: own.plus.max(sum.plus), minus: own.minus.max(sum.minus) };
-        self.sums.insert(replica, sum);
+        self.sums.insert(replica, self.of(replica).joined(sum));
+    }
+
+    /// Removes the updates that led to these `sums`. Later and concurrent ones still count.
+    pub(crate) fn clear(&mut self, sums: &BTreeMap<ReplicaId, Sum>) {
+        for (replica, sum) in sums {
+            let cleared = self.cleared.entry(*replica).or_default();
+            *cleared = cleared.joined(*sum);
+        }
     }
 
     /// Merges another replica's copy of this counter into this one.
@@ -127,6 +150,7 @@ impl Counter {
         for ((from, to), rights) in &other.given {
             self.give(*from, *to, *rights);
         }
+        self.clear(&other.cleared);
         match rule {
             CounterRule::PerReplica | CounterRule::Additions => {
                 for (replica, sum) in &other.sums {

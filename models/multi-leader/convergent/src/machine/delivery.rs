@@ -134,7 +134,8 @@ impl Turn<'_> {
         if self.policy.remembers_time() || event.change.is_insertion() && counts {
             durable.time = durable.time.max(event.stamp.time);
         }
-        let mut cell = durable.cells.get(&event.key).cloned().unwrap_or_default();
+        let before = durable.cells.get(&event.key).cloned().unwrap_or_default();
+        let mut cell = before.clone();
         cell.apply(self.policy, event, durable.memory());
         durable.cells.insert(event.key.clone(), cell);
         let Event { dot, author, outcome, .. } = event;
@@ -144,7 +145,7 @@ impl Turn<'_> {
         if keeps {
             durable.events.insert(event.dot, event.clone());
         }
-        self.remember_removals(event);
+        self.remember_removals(event, &before.set);
     }
 
     /// Handles the complete state of another replica, under state-based replication.
@@ -171,14 +172,14 @@ impl Turn<'_> {
     /// # Rule 4.4: *Merge* a state
     /// 1. Merge each key of the received state. For a register, apply each received version as a
     ///    write (rule 3.1). For a counter, apply each replica's received sum (rule 3.2), and keep
-    ///    the larger total of escrow quota transferred between each pair of replicas. For a text,
+    ///    the larger of each total in `given` and `cleared`. For a text,
     ///    apply the insertions and erasures in the order of the elements' stamps (rule 3.4).
     /// 2. For each set, keep the additions of both replicas, except those that either replica has
     ///    removed. An addition counts as removed by a replica if, before the merge, it was in that
     ///    replica's `removed`, or in its `delivered` but not in its set.
-    /// 3. Add the received `delivered` to the local `delivered` and `seen`. Keep the higher `time`,
-    ///    the later request of each client in `answered`, and the tombstones of both states in
-    ///    `removed` whose addition is not yet in `delivered`.
+    /// 3. Take the unions of `delivered`, of `seen` and of `incarnations`. Keep the higher `time`
+    ///    and `generations`, the later request of each client in `answered`, and the tombstones of
+    ///    both states in `removed` whose addition is not yet in `delivered`.
     /// 4. Drop each event in `waiting` whose dot is in `delivered`. Persist if the durable state
     ///    has changed.
     ///
@@ -189,10 +190,11 @@ impl Turn<'_> {
     pub(crate) fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let durable = &mut self.replica.durable;
-        // A complete state includes the causal past of all its updates, so the updates that it has
-        // applied (`delivered`) are also all the updates that it knows of (`seen`).
         durable.delivered.merge(&told.delivered);
         durable.seen.merge(&told.delivered);
+        durable.seen.merge(&told.seen);
+        durable.incarnations.extend(&told.incarnations);
+        durable.generations.merge(told.generations);
         durable.time = durable.time.max(told.time);
         let theirs = Memory { delivered: &told.delivered, removed: &told.removed };
         // If merging is idempotent, keys whose data is equal in both states can be skipped.
@@ -263,10 +265,13 @@ impl Durable {
     pub fn told(&self) -> Told {
         Told {
             delivered: self.delivered.clone(),
+            seen: self.seen.clone(),
             time: self.time,
             cells: self.cells.clone(),
             removed: self.removed.clone(),
             answered: self.answered.clone(),
+            incarnations: self.incarnations.clone(),
+            generations: self.generations,
         }
     }
 }

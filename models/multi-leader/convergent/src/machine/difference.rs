@@ -11,12 +11,14 @@ use crate::{Cell, Counter, Element, Register, Set, Text};
 use holdfast_contract::vocabulary::{Dot, Value};
 
 /// The delta between two states of a key's data. It contains only the parts that changed.
+///
+/// `C` is another type than `Counter` only where a node reads an earlier disk format.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CellDifference {
+pub struct CellDifference<C = Counter> {
     /// The new register, if it changed.
     register: Option<Register>,
     /// The new counter, if it changed.
-    counter: Option<Counter>,
+    counter: Option<C>,
     /// Each changed element of the set, paired with the ids (dots) of the updates that added it.
     /// `None` means that the element was removed.
     set: Vec<(Value, Option<BTreeSet<Dot>>)>,
@@ -33,6 +35,14 @@ struct TextDifference {
     dropped: usize,
     /// The elements that take the place of the replaced range.
     inserted: Vec<Element>,
+}
+
+impl<C: Into<Counter>> CellDifference<C> {
+    /// The same delta, with its counter converted.
+    pub fn converted(self) -> CellDifference {
+        let Self { register, counter, set, text } = self;
+        CellDifference { register, counter: counter.map(Into::into), set, text }
+    }
 }
 
 impl Cell {

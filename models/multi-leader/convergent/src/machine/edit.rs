@@ -39,16 +39,21 @@ impl Turn<'_> {
     ///    *additions*. An element is in the set as long as it has at least one addition.
     /// 2. `Include` adds an element, and has the outcome `Done`. To apply it, add the event's dot
     ///    to the element's additions. But if `removed` has a tombstone for that dot, the removal
-    ///    has arrived before the addition. In that case, only delete the tombstone.
+    ///    has arrived before the addition. In that case, only delete the tombstone. The
+    ///    addition replaces the element's additions in the event's past.
     /// 3. `Exclude` removes an element. The replicated change lists the element's current additions
     ///    in ascending order. The outcome is `Found` with the element. If the element has no
     ///    additions, nothing changes, and the outcome is `Found` without a value.
     /// 4. To apply `Exclude`, remove only the additions of the element that the event lists, so
     ///    that a concurrent addition survives. If a listed addition is not yet in `delivered`, keep
     ///    a tombstone for it in `removed`. The tombstone holds the lowest dot of any event that has
-    ///    removed the addition.
+    ///    removed the addition. Also remove the element's additions in the event's past, which the
+    ///    listed ones have replaced.
     ///
     /// # Other settings
+    /// - `set` other than `context`, `delivery` other than `causal`: an addition to a set (rule
+    ///   3.3) replaces no earlier one, unless the delivery does not matter because replicas send
+    ///   states.
     /// - `set additions`: a replica keeps no tombstones for removed set elements. When it receives
     ///   a complete state (rule 5.1), it merges two sets by taking their union.
     /// - `set elements`: like `set additions`, but applying a removal (`Exclude`) removes the

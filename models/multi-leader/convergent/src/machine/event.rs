@@ -1,6 +1,6 @@
 //! Defines events, which are updates in the form in which replicas send them to each other.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
@@ -75,6 +75,16 @@ pub enum Change {
         /// this transfer included.
         rights: u64,
     },
+    /// Removes the data of every type that the creating replica had applied at the key, and then
+    /// acts like `Replace`.
+    Clear {
+        /// The new value of the register, or `None` for a deletion.
+        value: Option<Value>,
+        /// The counter's sums, as far as they are removed.
+        sums: BTreeMap<ReplicaId, Sum>,
+        /// The ids of the versions and elements that stay, because the client had not seen them.
+        beside: BTreeSet<Dot>,
+    },
 }
 
 impl Change {
@@ -90,6 +100,7 @@ impl Change {
             | Self::Exclude { .. }
             | Self::Erase(_)
             | Self::Replace { .. }
+            | Self::Clear { .. }
             | Self::Give { .. } => false,
         }
     }

@@ -1,13 +1,9 @@
 //! Gossip (anti-entropy): each replica periodically reports which updates it has applied, and its
 //! peers send it the missing ones.
 
-use super::generation::Generation;
 use super::step::Turn;
 use crate::{Delivery, Durable, Event, Message, Propagation, Timer, Topology};
 use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
-
-/// The nonce of a `Recover` that only passes on a state, or only asks for one. No recovery has it.
-pub(crate) const RELAY: u64 = 0;
 
 impl Turn<'_> {
     /// # Core rule 2.3: On timer `Gossip`
@@ -49,8 +45,7 @@ impl Turn<'_> {
     /// missing ones, oldest first.
     ///
     /// # Core rule 2.4: On message `Have`
-    /// 1. Add the message's dots to `known[sender]`. A sender with more than 4,096 dots beyond its
-    ///    version vector leaves these out.
+    /// 1. Add the message's dots to `known[sender]`.
     /// 2. From `events`, choose up to `batch` events that the message does not list. To do so, go
     ///    through the origins in the order of their ids. Take each origin's events in order, and
     ///    stop at the first one that the sender could not apply. The sender can apply an event if
@@ -61,7 +56,7 @@ impl Turn<'_> {
     ///    any event was removed.
     /// 5. After any recovery in the cluster, the sender's next update of some origin may be in
     ///    `delivered` but not in `events`. In that case, first send it this replica's state in a
-    ///    `Recover` with the nonce 0.
+    ///    `Relay`.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
         if !self.policy.neighbours(self.me).contains(from) {
             // ignored: in this topology, the sender gets its updates from other replicas.
@@ -85,12 +80,12 @@ impl Turn<'_> {
         let durable = &self.replica.durable;
         let has_no_event =
             |dot| durable.delivered.contains(dot) && durable.events.get(&dot).is_none();
-        let follows_a_recovery = Generation::Proposed.of(&durable.removed) > 0;
+        let follows_a_recovery = durable.generations.proposed > 0;
         if (follows_a_recovery || self.policy.topology != Topology::AllToAll)
             && self.policy.can_recover()
             && self.policy.ids().map(|maker| known.next(maker)).any(has_no_event)
         {
-            self.send(to, Message::Recover { nonce: RELAY, told: Some(durable.told()) });
+            self.send(to, Message::Relay(durable.told()));
         }
     }
 

@@ -12,15 +12,20 @@
 //!   replica --Want-->   neighbour   "I lack the rights to decrement this counter, give me some"
 //!
 //! Recovery after a disk has lost data
-//!   recovering --Recover-->   others       round 1: "send me your state"; later: the merged state
-//!   others     --Recovered--> recovering   round 1: the state; later: an acknowledgement
+//!   recovering <--Recovery--> others      the three rounds of a recovery
+//!   replica    --Relay-->     neighbour   the complete state, in place of updates that left no event
+//!   node       --Inspect-->   others      "show me your state", to find out whether replicas differ
+//!   others     --Inspected--> node        that state
 //! ```
+
+use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
 use super::state::Answered;
-use crate::{Cell, Event};
+use crate::{Cell, Event, Incarnation};
 use holdfast_contract::protocol::Kinds;
+use holdfast_contract::recovery::{Generations, RecoveryMessage};
 use holdfast_contract::vocabulary::{Author, ClientId, Context, Dot, Key, Map};
 
 /// A message between replicas.
@@ -35,24 +40,15 @@ pub enum Message {
     State(Told),
     /// A request for escrow quota, which allows the sender to decrement a counter.
     Want(Want),
-    /// Sent by a recovering replica: in round 1 to ask for the receiver's state, and in later
-    /// rounds to share the merged state.
-    Recover {
-        /// The nonce that identifies this round of a recovery.
-        nonce: u64,
-        /// `None` when the sender asks for the receiver's state (round 1), and the sender's merged
-        /// state when it shares that state (rounds 2 and 3).
-        told: Option<Told>,
-    },
-    /// The answer to `Recover`: the sender's state in round 1, and an acknowledgement in later
-    /// rounds.
-    Recovered {
-        /// The nonce of the `Recover` message that this message answers.
-        nonce: u64,
-        /// The sender's state. An acknowledgement of the merged state (rounds 2 and 3) has `None`,
-        /// unless the recovering replica still lacks updates that it once created.
-        told: Option<Told>,
-    },
+    /// A message of the sender's recovery, or an answer for the receiver's.
+    Recovery(RecoveryMessage<Told>),
+    /// The sender's complete state, because the receiver lacks updates of which the sender has no
+    /// events.
+    Relay(Told),
+    /// A node asks for the receiver's state, to check that the two replicas hold the same data.
+    Inspect,
+    /// The answer to `Inspect`. The receiving node compares the state, and does not merge it.
+    Inspected(Told),
 }
 
 /// A request for escrow quota, from a replica that had too little for a client's decrement.
@@ -75,6 +71,8 @@ pub struct Want {
 pub struct Told {
     /// The ids (dots) of the updates that the snapshot includes.
     pub delivered: Context,
+    /// Those updates, and all that they causally depend on.
+    pub seen: Context,
     /// The sender's logical clock.
     pub time: u64,
     /// The data stored at each key.
@@ -84,4 +82,8 @@ pub struct Told {
     pub removed: Map<Dot, Dot>,
     /// The client table: each client's last update request and its outcome.
     pub answered: Map<ClientId, Answered>,
+    /// The recoveries of all replicas.
+    pub incarnations: BTreeSet<Incarnation>,
+    /// The generation of the snapshot, and the highest proposed one.
+    pub generations: Generations,
 }

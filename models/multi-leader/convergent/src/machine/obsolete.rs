@@ -1,8 +1,6 @@
 //! Detects obsolete messages: those that can never again have an effect on their receiver. The
 //! model checker drops them from the network, so that it has fewer states to explore.
 
-use super::generation::Generation;
-use super::reuse::is_marker;
 use crate::{Convergent, Message, Propagation, Replica, Safeguard};
 
 /// Whether `message` can never again affect `receiver`. See
@@ -22,16 +20,17 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
             let are_known = answers.all(|(client, last)| {
                 receiver.durable.answered.get(client).is_some_and(|own| own.request >= last.request)
             });
-            let removed = &receiver.durable.removed;
-            let is_later = |it: &Generation| it.of(&told.removed) > it.of(removed);
-            let mut markers = told.removed.iter().filter(|(it, _)| is_marker(**it));
+            let (own, theirs) = (receiver.durable.generations, told.generations);
             policy.merge_is_idempotent()
                 && told.delivered.is_subset(delivered)
                 && are_known
-                && !Generation::BOTH.iter().any(is_later)
-                && markers.all(|(marker, first)| removed.get(marker).is_some_and(|it| it <= first))
+                && theirs.current <= own.current
+                && theirs.proposed <= own.proposed
+                && told.incarnations.is_subset(&receiver.durable.incarnations)
         }
-        (Message::Recovered { nonce, .. }, _) => receiver.durable.doubt != Some(*nonce),
+        (Message::Recovery(message), _) => {
+            message.answers().is_some_and(|(attempt, _)| receiver.durable.doubt != Some(attempt))
+        }
         (Message::State(_), Propagation::Events)
         | (Message::Events(_) | Message::Have(_), Propagation::States) => true,
         // All other messages count as never obsolete. That is the safe default, so a new kind of

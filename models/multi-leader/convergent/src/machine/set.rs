@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::SetRule;
+use crate::{Convergent, Delivery, Propagation, SetRule};
 use holdfast_contract::vocabulary::{Context, Dot, Map, Value};
 
 /// An observed-remove set. It maps each element to the dots of the updates that added the element
@@ -22,6 +22,17 @@ pub struct Memory<'a> {
     /// The tombstones. Each maps the id of the update that added an element to the lowest id of any
     /// update that removed that addition.
     pub removed: &'a Map<Dot, Dot>,
+}
+
+impl Convergent {
+    /// Whether an addition replaces the additions of its element that its replica had seen. Without
+    /// that, each repeated addition would make the set longer. It is safe only where no replaced
+    /// addition can arrive later.
+    pub(crate) fn replaces_additions(&self) -> bool {
+        let is_causal =
+            self.propagation == Propagation::States || self.delivery == Delivery::Causal;
+        self.set == SetRule::Context && is_causal
+    }
 }
 
 impl Set {
@@ -52,6 +63,18 @@ impl Set {
         if memory.removed.get(&addition).is_none() {
             self.put(element, [addition]);
         }
+    }
+
+    /// Drops the additions of `element` that `is_gone` selects.
+    pub(crate) fn forget(&mut self, element: &Value, is_gone: impl Fn(Dot) -> bool) {
+        let mut left = self.0.get(element).cloned().unwrap_or_default();
+        left.retain(|addition| !is_gone(*addition));
+        self.0.set(element.clone(), (!left.is_empty()).then_some(left));
+    }
+
+    /// Drops all additions that `is_gone` selects.
+    pub(crate) fn clear(&mut self, is_gone: impl Fn(Dot) -> bool) {
+        self.clone().elements().for_each(|element| self.forget(element, &is_gone));
     }
 
     /// Applies a removal of `element`. `additions` are the ids of the updates that added the

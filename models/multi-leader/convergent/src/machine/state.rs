@@ -1,13 +1,13 @@
 //! The state of a replica, and the part of it that is stored on disk.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Cell, Event};
-use holdfast_contract::encoding::last_field;
+use crate::{Cell, Event, Incarnation};
+use holdfast_contract::recovery::{Attempt, Generations, Recovery};
 use holdfast_contract::vocabulary::{
-    ClientId, Context, Dot, Key, Map, Outcome, ReplicaId, ReplicaSet, RequestId,
+    ClientId, Context, Dot, Key, Map, Outcome, ReplicaId, RequestId,
 };
 
 /// The complete state of a replica. Only `durable` survives a crash.
@@ -22,17 +22,6 @@ pub struct Replica {
     pub known: BTreeMap<ReplicaId, Context>,
     /// How far this replica has got with its recovery after a loss of data.
     pub recovery: Recovery,
-}
-
-/// The progress of a replica through the three rounds of a recovery after its disk lost data.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Recovery {
-    /// Whether the first round is over: all other replicas have sent their states, and this replica
-    /// is sending them the merged state.
-    pub is_sharing: bool,
-    /// The replicas that have answered in the current round. In the third round, the set also has
-    /// this replica itself.
-    pub answered: ReplicaSet,
 }
 
 /// The part of a replica's state that is stored on disk.
@@ -57,9 +46,7 @@ pub struct Durable {
     pub cells: Map<Key, Cell>,
     /// The tombstones of set elements. Each maps the id of the update that added an element to the
     /// id of the update that removed it. Of several removals, the lowest id is kept. The setting
-    /// `set` decides which tombstones are kept. After a recovery, two entries hold the generation
-    /// and the proposed generation: their keys are replica 0's dots 2⁴⁸ and 2⁴⁸ − 1, and their
-    /// values count down from its dot 2⁴⁸. Each recovery also adds a marker (rule 4.3).
+    /// `set` decides which tombstones are kept.
     pub removed: Map<Dot, Dot>,
     /// The client table: each client's last update request and its outcome, so that a retry is not
     /// executed twice.
@@ -67,10 +54,12 @@ pub struct Durable {
     /// Applied events that are kept for retransmission, because another replica may not have them
     /// yet.
     pub events: Map<Dot, Event>,
-    /// The nonce that identifies the current round of a recovery. It is set only while this
-    /// replica is recovering from a possible loss of data.
-    #[serde(deserialize_with = "last_field")]
-    pub doubt: Option<u64>,
+    /// The recoveries of all replicas, with the ids that each may have used again.
+    pub incarnations: BTreeSet<Incarnation>,
+    /// The generation of this state, and the highest one that a recovery has proposed.
+    pub generations: Generations,
+    /// The current attempt to recover from a possible loss of data, if there is one.
+    pub doubt: Option<Attempt>,
 }
 
 /// An entry of the client table: a client's last update request, and the outcome at the replica

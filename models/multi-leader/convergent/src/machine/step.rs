@@ -112,8 +112,14 @@ impl Turn<'_> {
         }
         match (message, self.policy.propagation) {
             // ignored: the replica does not know yet whether it can keep its disk.
-            (Message::Events(_) | Message::Have(_) | Message::State(_), _)
-                if self.replica.is_announcing() => {}
+            (
+                Message::Events(_)
+                | Message::Have(_)
+                | Message::State(_)
+                | Message::Relay(_)
+                | Message::Inspect,
+                _,
+            ) if self.replica.is_announcing() => {}
             (Message::Events(events), Propagation::Events) => self.on_events(from, events),
             (Message::Have(theirs), Propagation::Events) => self.on_have(from, &theirs),
             (Message::State(told), Propagation::States) => self.on_state(from, &told),
@@ -123,10 +129,11 @@ impl Turn<'_> {
             (Message::Want(want), Propagation::Events | Propagation::States) => {
                 self.on_want(from, want);
             }
-            (Message::Recover { nonce, told }, _) => self.on_recover(from, nonce, told.as_ref()),
-            (Message::Recovered { nonce, told }, _) => {
-                self.on_recovered(from, nonce, told.as_ref());
-            }
+            (Message::Recovery(message), _) => self.on_recovery(from, &message),
+            (Message::Relay(told), _) => self.on_relay(&told),
+            (Message::Inspect, _) => self.on_inspect(from),
+            // ignored: the state is for the node, which has asked for it.
+            (Message::Inspected(_), _) => {}
             // ignored: no replica sends this kind of message with the configured value of the
             // setting `propagation`.
             (Message::State(_), Propagation::Events)

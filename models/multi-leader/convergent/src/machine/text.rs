@@ -48,10 +48,10 @@ impl Element {
 }
 
 impl Text {
-    /// Whether the text ever had an element, even one that has since been erased.
+    /// Whether the text has an element that is not erased.
     #[must_use]
     pub(crate) fn is_used(&self) -> bool {
-        !self.0.is_empty()
+        self.values().next().is_some()
     }
 
     /// All elements, the erased ones included.
@@ -140,7 +140,12 @@ impl Text {
     /// Applies an erasure, which may be a duplicate. `name` is the id of the element, and `by` is
     /// the id of the update that erased it.
     pub(crate) fn erase(&mut self, policy: &Convergent, name: Stamp, by: Dot) {
-        let Some(index) = self.index(name) else { return };
+        if let Some(index) = self.index(name) {
+            self.erase_at(policy, index, by);
+        }
+    }
+
+    fn erase_at(&mut self, policy: &Convergent, index: usize, by: Dot) {
         if !policy.has(Safeguard::ErasedElementsKept) {
             return self.0.remove(index);
         }
@@ -148,6 +153,23 @@ impl Text {
             let mut element = Element { value: None, ..element.clone() };
             element.erased_by.insert(by);
             self.0.replace(index, element);
+        }
+    }
+
+    /// Erases the elements that `is_gone` selects, and that were visible in the past of `event`.
+    pub(crate) fn clear(
+        &mut self,
+        policy: &Convergent,
+        is_gone: impl Fn(Dot) -> bool,
+        event: &crate::Event,
+    ) {
+        let (past, by) = (&event.past, event.dot);
+        let before = self.clone();
+        let cleared = before.elements().enumerate().filter(|(_, it)| {
+            is_gone(it.dot) && !it.erased_by.iter().any(|dot| past.contains(*dot))
+        });
+        for (index, _) in Vec::from_iter(cleared).into_iter().rev() {
+            self.erase_at(policy, index, by);
         }
     }
 

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 
 use super::delivery::note;
 use super::event::{Change, Event, Stamp};
-use super::reuse::unmarked;
+use super::incarnation::unmarked;
 use super::state::Answered;
 use super::step::Turn;
 use crate::{Cell, Clock, CounterRule, Kind, Limit, RegisterRule, Safeguard};
@@ -28,16 +28,18 @@ impl Turn<'_> {
     ///
     /// # Core rule 1.2: On request to read
     /// 1. Determine the key's *visible type*. It is the first of these that the key holds: a
-    ///    counter that any replica has updated, a text that ever had an element, a set with an
-    ///    element, or a register with a value.
+    ///    counter with an update that was not deleted, a text or a set with an element, or a
+    ///    register with a value. But if the key holds several types and the request has a context,
+    ///    answer `Siblings` with the values of all types. A text counts as one value.
     /// 2. For a counter, answer `Found` with its total as decimal text. For a text or a set, answer
     ///    `Elements`.
     /// 3. For any other key, read the register's siblings, ignoring deletions. Answer `Found` with
     ///    the value of the sibling that has the highest dot, or without a value if there is no
     ///    sibling. But if the request has a context and the siblings have different values, answer
     ///    `Siblings` with those values.
-    /// 4. The reply has a context only if the request has one. For a counter or a set, that context
-    ///    is empty. In all other cases it is `delivered`.
+    /// 4. The reply has a context only if the request has one. If the key holds only a counter or
+    ///    only a set, that context is empty. In all other cases it is `delivered`, also for a
+    ///    text whose elements are all erased.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));
@@ -161,10 +163,11 @@ impl Turn<'_> {
     }
 
     /// # Rule 4.6: Contexts of clients after a recovery
-    /// 1. Add the markers in `removed` (rule 4.3) to the context of each reply, unless that context
-    ///    is empty. Ignore the markers of a request's context in all other rules.
-    /// 2. A request's context is *outdated* if it lacks a marker of `removed`, but has the dot that
-    ///    is recorded under that marker, or a later dot of the same replica.
+    /// 1. The *marker* of an incarnation is the dot `(replica, 2⁴⁷ + generation)`. Add the markers
+    ///    of `incarnations` to the context of each reply, unless that context is empty. Ignore the
+    ///    markers of a request's context in all other rules.
+    /// 2. A request's context is *outdated* if it lacks the marker of an incarnation, but has a dot
+    ///    of that replica whose counter is at least `first`.
     /// 3. Refuse an update with an outdated context with `Behind` (step 2 of rule 1.3). Return
     ///    such a context unchanged, also in the answer to a retry.
     fn is_outdated(&self, sent: Option<&Context>) -> bool {
@@ -231,9 +234,9 @@ impl Turn<'_> {
         }
         match operation {
             Operation::Write { key, value } => {
-                self.decide_write(key, Some(value.clone()), Outcome::Done, known)
+                self.decide_overwrite(key, Some(value.clone()), known)
             }
-            Operation::Delete { key } => self.decide_write(key, None, Outcome::Done, known),
+            Operation::Delete { key } => self.decide_overwrite(key, None, known),
             Operation::CompareAndSet { key, expected, value } => {
                 if self.compared(key, known) != Outcome::Found(expected.clone()) {
                     return Err(Outcome::Swapped(false));
@@ -258,7 +261,7 @@ impl Turn<'_> {
         }
     }
 
-    fn decide_write(
+    pub(crate) fn decide_write(
         &self,
         key: &Key,
         value: Option<Value>,
@@ -333,11 +336,12 @@ impl Turn<'_> {
     /// # Rule 3.2: Counters
     /// 1. The operation `Add` creates the change `Bring`, which carries this replica's sum. First
     ///    add the amount to that sum: `plus := plus + amount`, or `minus := minus + abs(amount)` if
-    ///    the amount is negative.
+    ///    the amount is negative. An amount of 0 on a deleted counter adds 1 to both totals, so
+    ///    that the key exists again.
     /// 2. The outcome is `Counted` with the counter's new total, which is `plus - minus` summed
-    ///    over all replicas. If that total does not fit into an `i64`, or `plus` or `minus` does
-    ///    not fit into a `u64`, refuse with `OutOfRange`. Concurrent additions can still take the
-    ///    total out of range. A read then returns the nearest `i64`.
+    ///    over all replicas, less the same in `cleared`. If that total does not fit into an `i64`,
+    ///    or `plus` or `minus` does not fit into a `u64`, refuse with `OutOfRange`. Concurrent
+    ///    additions can still take the total out of range. A read then returns the nearest `i64`.
     /// 3. To apply the change `Bring`, raise the sum of the event's origin:
     ///    `plus := max(plus, change.plus)` and `minus := max(minus, change.minus)`.
     ///
@@ -376,8 +380,10 @@ impl Turn<'_> {
         if amount < 0 && is_short {
             return Err(Outcome::Refused(Refusal::Unavailable));
         }
+        let is_deleted = !cell.counter.is_used() && cell.counter.cleared.contains_key(&self.me);
+        let own = if amount == 0 && is_deleted { own.with(1).with(-1) } else { own };
         let change = match self.policy.counter {
-            CounterRule::PerReplica => Change::Bring(cell.counter.of(self.me).with(amount)),
+            CounterRule::PerReplica => Change::Bring(own.with(amount)),
             CounterRule::Additions | CounterRule::LargerTotal | CounterRule::SumOfTotals => {
                 Change::Add(amount)
             }

@@ -3,7 +3,7 @@
 
 use super::*;
 use crate::Propagation;
-use holdfast_cluster::script::{erase, insert};
+use holdfast_cluster::script::{erase, include, insert};
 
 /// One client reads, replaces everything that it saw, and reads again; the other writes twice
 /// without reading.
@@ -84,6 +84,20 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Causal context fro
         reached A_READ_FINDS_SIBLINGS, EVERYBODY_HAS_EVERYTHING;
         holds QUIET_MEANS_AGREED;
         violated QUIET_MEANS_MERGED 22;
+
+    "deletion-spares-an-unseen-element"
+        "Does a deletion keep an element that its client has not seen, if the key is also a register?"
+        Convergent::keeping_all(2), ONCE,
+        &[client_with_context(&[write("x", "1", 0), delete("x", 0)]), client(&[include("x", "a", 1)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_HAS_EVERYTHING;
+        holds STEPS_ARE_PROVED, QUIET_MEANS_AGREED, NO_ADDITION_IS_REMOVED_UNSEEN;
+
+    "counter-is-deleted-with-an-old-context"
+        "Does a client delete its own counter if its causal context is from before the additions?"
+        Convergent::keeping_all(2), ONCE,
+        &[client_with_context(&[delete("x", 0), add("x", 1, 0), delete("x", 0), read("x", 0)])];
+        reached EVERY_CLIENT_IS_DONE;
+        holds LINEARIZABLE;
 
     "erased-by-place"
         "Does a client erase the character that it saw if it sends only a position?"

@@ -96,7 +96,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Limits";
         Convergent { delivery: Delivery::Fifo, ..Convergent::keeping_all(3) }, ONCE.in_order(),
         ONLY_THE_REMOVAL_IS_LEFT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 12;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "causal-removal-is-lost-with-its-addition"
         "Does a set keep a new element after the same faults, if a removal has to wait for its addition?"
@@ -122,7 +122,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Limits";
         "Can a client read a write if another replica concurrently uses its key as a counter?"
         MERGING, ONCE, &[client(&[add("x", 1, 0), write("x", "5", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 6;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "repeated-insertion-outlives-its-erasure"
         "Does a character stay erased if its client has repeated the insertion at another replica?"

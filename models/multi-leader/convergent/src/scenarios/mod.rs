@@ -17,6 +17,7 @@ mod order;
 mod registers;
 mod reads;
 mod sets;
+mod types;
 mod stocks;
 mod texts;
 mod tombstones;
@@ -42,6 +43,7 @@ pub static SECTIONS: &[Section<Convergent>] = &[
     counters::SECTION,
     stocks::SECTION,
     sets::SECTION,
+    types::SECTION,
     tombstones::SECTION,
     texts::SECTION,
     typing::SECTION,

@@ -237,4 +237,10 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
         Convergent::keeping_all(2), RESTORED.sparing(&[1]), CONTEXT_WITHOUT_A_LOSS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
         holds NO_REQUEST_IS_REFUSED;
+
+    "late-report-gets-a-relay"
+        "Does a recovered replica pass on an update of which it has no event, if an old report shows that a peer lacks it?"
+        Convergent::keeping_all(2), CALM.arriving_once().with_older_copies(1).with_repeats(1).sparing(&[1]), ONE_WRITE;
+        reached A_DOUBT_ENDS;
+        holds PARTS_FIT_TOGETHER;
 };

@@ -102,6 +102,7 @@ pub fn cases(settings: Vec<(String, Convergent)>) -> Vec<Case> {
         helps: true,
         ..cast
     }));
+    all.push(with_mixed_types());
     let forgotten: &[Made] = &[
         (0, &[], Asked(Write(KEY, "1"))),
         (1, &[], Asked(Write(KEY, "2"))),
@@ -158,6 +159,24 @@ pub fn cases(settings: Vec<(String, Convergent)>) -> Vec<Case> {
     }
     all.extend(with_any_requests());
     all
+}
+
+/// A key that holds several types is overwritten, deleted and read.
+fn with_mixed_types() -> Case {
+    let mixed: &[Made] = &[
+        (1, &[], Asked(Add(KEY, 2))),
+        (2, &[], Asked(Include(KEY, "a"))),
+        (2, &[], Asked(Delete(KEY))),
+        (2, &[], Asked(Include(KEY, "b"))),
+        (2, &[0], Blindly(Write(KEY, "2"))),
+        (2, &[], Asked(Delete(KEY))),
+    ];
+    let clients = script(&[Write(KEY, "1")]).and(&operations(&[Delete(KEY), Read(KEY)]));
+    case("clears".to_owned(), nodes(3), mixed, IT_MERGES, |cast| Cast {
+        clients,
+        helps: true,
+        ..cast
+    })
 }
 
 /// Generated requests: each pair at a new replica, and each one beside concurrent updates of every

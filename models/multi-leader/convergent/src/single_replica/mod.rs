@@ -26,8 +26,7 @@ pub const STEPS_ARE_RIGHT: Property<Convergent> =
 fn is_right(step: &Handled<'_, Convergent>) -> Result<(), String> {
     let mut cells = step.after.disk.synced.iter().flat_map(|disk| disk.cells.iter());
     let has_text = cells.any(|(_, cell)| cell.text.elements().next().is_some());
-    let recovers =
-        matches!(step.message(), Some((_, Message::Recover { .. } | Message::Recovered { .. })));
+    let recovers = matches!(step.message(), Some((_, Message::Recovery(_) | Message::Relay(_))));
     if step.protocol.steps_as_proved(has_text)
         && !recovers
         && step.before.doubts == step.after.doubts

@@ -1,13 +1,14 @@
 //! The inputs of the single-replica check: the messages and requests that other replicas and
 //! clients may send to the replica under test.
 
+use holdfast_cluster::recovery::{answers, questions};
 use holdfast_cluster::{Ask, Peers, Scripts};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
+use holdfast_contract::recovery::Generations;
 use holdfast_contract::vocabulary::{
     Author, ClientId, Context, ReplicaId, ReplicaSet, Request, RequestId, Terms, Timestamp,
 };
 
-use crate::machine::generation::Generation;
 use crate::{
     Convergent, Delivery, Event, Limit, Message, Propagation, Replica, Told, Topology, Want,
 };
@@ -43,9 +44,6 @@ pub(super) struct Cast {
 }
 
 type Sent = Vec<(ReplicaId, Message)>;
-
-/// The nonce of another replica's recovery.
-const FOREIGN_NONCE: u64 = 7;
 
 pub(super) const KEY: &str = "x";
 
@@ -157,8 +155,10 @@ impl Cast {
             }
         }
         if self.helps && policy.can_recover() {
-            let shared = states.cloned().map(Some).chain([None]);
-            sent.extend(shared.map(|told| (from, Message::Recover { nonce: FOREIGN_NONCE, told })));
+            let relays = states.clone().cloned().map(Message::Relay);
+            let inspections = [Message::Inspect, Message::Inspected(replica.durable.told())];
+            let recoveries = questions(states).map(Message::Recovery);
+            sent.extend(recoveries.chain(relays).chain(inspections).map(|it| (from, it)));
         }
     }
 
@@ -200,24 +200,14 @@ impl Cast {
     }
 
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
-        let Some(nonce) = replica.durable.doubt else { return };
+        let Some(attempt) = replica.durable.doubt else { return };
         // One state is from a later generation than the first.
-        let mut later = self.past.first().map(|(_, it)| it.clone());
-        later.iter_mut().for_each(|it| Generation::Current.raise(&mut it.removed, 1));
-        let without_data = later.clone();
-        later.iter_mut().for_each(|it| Generation::Proposed.raise(&mut it.removed, 1));
-        for from in self.next_after(replica.recovery.answered.without(self.me)) {
-            let states = self
-                .past
-                .iter()
-                .map(|(_, it)| it)
-                .chain(&later)
-                .chain(&without_data)
-                .cloned()
-                .map(Some);
-            let answers = states.chain(replica.recovery.is_sharing.then_some(None));
-            sent.extend(answers.map(|told| (from, Message::Recovered { nonce, told })));
-            sent.push((from, Message::Recovered { nonce: nonce + 1, told: None }));
+        let generations = Generations { current: 1, proposed: 1 };
+        let later = self.past.first().map(|(_, it)| Told { generations, ..it.clone() });
+        for from in self.next_after(replica.recovery.answered) {
+            let states = self.past.iter().map(|(_, it)| it).chain(&later);
+            let answers = answers(attempt, replica.recovery.round, states);
+            sent.extend(answers.map(|it| (from, Message::Recovery(it))));
         }
     }
 }
@@ -238,7 +228,7 @@ impl Peers<Convergent> for Cast {
 
     /// Each copy of a total may be added again, and each copy of an announcement starts a round.
     fn is_within_bounds(&self, replica: &Replica) -> bool {
-        Generation::Proposed.of(&replica.durable.removed) <= 200
+        replica.durable.generations.proposed <= 2
             && replica
                 .durable
                 .cells

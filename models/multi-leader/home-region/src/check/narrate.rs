@@ -2,7 +2,7 @@
 //! sequence diagrams.
 
 use crate::machine::state::{Change, Entry};
-use crate::{Durable, HomeRegion, Message, RELAY, Record, Replica, Timer};
+use crate::{Durable, HomeRegion, Message, Record, Replica, Timer};
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{Description, Item, Narrate, Property, View, Violation, derived_kinds};
@@ -29,22 +29,11 @@ impl Narrate for HomeRegion {
                 format!("{client} asks the home of {epoch} to {}", request.operation)
             }
             Message::Answer { client, reply } => format!("tell {client}: {}", reply.outcome),
-            Message::Recover { told: None, .. } => {
-                "my disk may have lost entries: send me your state".to_owned()
+            Message::Recovery(message) => message.narration().to_owned(),
+            Message::AskRelay { silent, applied } => {
+                format!("I have only {applied} entries of {silent}")
             }
-            Message::Recovered { nonce: RELAY, told: Some(told) } => {
-                let each = told
-                    .applied
-                    .iter()
-                    .map(|(region, count)| format!("{count} entries of {region}"));
-                format!("I have only {}", each.collect::<Vec<_>>().join(", "))
-            }
-            Message::Recover { nonce: RELAY, told: Some(_) } => {
-                "I have more than you: here is my state".to_owned()
-            }
-            Message::Recover { told: Some(_), .. } => "here is our merged state".to_owned(),
-            Message::Recovered { told: Some(_), .. } => "here is my state".to_owned(),
-            Message::Recovered { told: None, .. } => "I have stored the merged state".to_owned(),
+            Message::Relay(_) => "I have more than you: here is my state".to_owned(),
         }
     }
 

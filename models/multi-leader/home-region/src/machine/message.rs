@@ -8,12 +8,11 @@
 //!   home   --Answer-->  region   the reply, for the region to pass on to its client
 //!
 //! Recovery after a disk has lost data
-//!   recovering --Recover-->   others       round 1: "send me your state"; later: the merged state
-//!   others     --Recovered--> recovering   round 1: the state; later: an acknowledgement
+//!   recovering <--Recovery--> others   the three rounds of a recovery
 //!
-//! Relay of a silent region's entries, which reuses the recovery messages with the nonce 0
-//!   region --Recovered 0--> others   "this region is silent, and I have this many of its entries"
-//!   others --Recover 0-->   region   "I have applied more of them, here is my state"
+//! Relay of a silent region's entries
+//!   region --AskRelay--> others   "this region is silent, and I have this many of its entries"
+//!   others --Relay-->    region   "I have applied more of them, here is my state"
 //! ```
 
 use std::collections::BTreeMap;
@@ -22,15 +21,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Answered, Entry, Record};
 use holdfast_contract::protocol::Kinds;
+use holdfast_contract::recovery::{Generations, RecoveryMessage};
 use holdfast_contract::vocabulary::{ClientId, Epoch, Key, Map, ReplicaId, Reply, Request};
-
-/// A reserved nonce that no recovery uses. It identifies the messages of a relay, in which regions
-/// pass on the log entries of an unresponsive region. [`Message::Recovered`] with this nonce asks
-/// for a relay, and [`Message::Recover`] with this nonce carries the relayed state.
-///
-/// Reusing these messages keeps earlier releases compatible: they ignore the request, and merge the
-/// relayed state.
-pub const RELAY: u64 = 0;
 
 /// A message between regions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
@@ -67,28 +59,18 @@ pub enum Message {
         /// The reply to pass on to the client.
         reply: Reply,
     },
-    /// Sent by a recovering region: in round 1 to ask for the receiver's state, and in later rounds
-    /// to share the merged state.
-    Recover {
-        /// The nonce that identifies this round of a recovery, or `RELAY` if the message passes on
-        /// the entries of an unresponsive region.
-        nonce: u64,
-        /// The sender's state, or `None` if the sender is asking for the receiver's state (round
-        /// 1).
-        told: Option<Told>,
+    /// A message of the sender's recovery, or an answer for the receiver's.
+    Recovery(RecoveryMessage<Told>),
+    /// The sender no longer hears from a region, and asks for that region's later entries.
+    AskRelay {
+        /// The region that is silent.
+        silent: ReplicaId,
+        /// How many of its entries the sender has applied.
+        applied: u64,
     },
-    /// The answer to `Recover`: the sender's state in round 1, and an acknowledgement in later
-    /// rounds.
-    Recovered {
-        /// The nonce of the `Recover` message that this message answers, or `RELAY` if the message
-        /// asks for the log entries of an unresponsive region.
-        nonce: u64,
-        /// The sender's state. An acknowledgement of the merged state (rounds 2 and 3) has `None`,
-        /// unless the recovering region still lacks entries of its own log. In a request to relay
-        /// an unresponsive region's entries, it holds only the number of those entries that the
-        /// sender has applied.
-        told: Option<Told>,
-    },
+    /// The sender's state, in place of entries that the receiver lacks and the sender does not
+    /// keep.
+    Relay(Told),
 }
 
 /// A snapshot of a region's state, which another region can merge into its own.
@@ -105,4 +87,6 @@ pub struct Told {
     pub records: Map<Key, Record>,
     /// The client table: each client's last update request and its outcome.
     pub answered: Map<ClientId, Answered>,
+    /// The generation of the snapshot, and the highest proposed one.
+    pub generations: Generations,
 }

@@ -11,7 +11,6 @@ pub(crate) mod read;
 pub(crate) mod relay;
 pub(crate) mod relocation;
 pub(crate) mod replication;
-pub(crate) mod generation;
 pub(crate) mod lost_disk;
 pub(crate) mod record;
 pub(crate) mod obsolete;

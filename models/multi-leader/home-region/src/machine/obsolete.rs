@@ -1,7 +1,6 @@
 //! Detects obsolete messages: those that can never again have an effect on their receiver. The
 //! model checker drops them from the network, so that it has fewer states to explore.
 
-use super::message::RELAY;
 use crate::{Disaster, HomeRegion, Message, Replica};
 use holdfast_contract::vocabulary::ReplicaId;
 
@@ -19,9 +18,9 @@ pub(crate) fn is_obsolete(
             let is_sign_of_life = policy.disaster == Disaster::TakeOver;
             !is_sign_of_life && entries.iter().all(|entry| entry.number <= applied)
         }
-        Message::Recovered { nonce: RELAY, told: Some(_) } => false,
-        Message::Recovered { nonce, .. } => {
-            policy.disaster == Disaster::Wait && receiver.durable.doubt != Some(*nonce)
+        Message::Recovery(message) => {
+            let is_over = |(attempt, _)| receiver.durable.doubt != Some(attempt);
+            policy.disaster == Disaster::Wait && message.answers().is_some_and(is_over)
         }
         // All other messages count as never obsolete. That is the safe default, so a new kind of
         // message needs no arm here.

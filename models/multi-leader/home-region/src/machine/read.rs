@@ -64,14 +64,14 @@ impl Turn<'_> {
         if home == self.me || asked.request.token.0.0 <= complete {
             self.show_latest(key, asked);
         } else {
-            self.answer(asked, Outcome::Refused(Refusal::Behind), 0);
+            self.refuse_token(asked);
         }
     }
 
     fn read_snapshot(&mut self, key: &Key, asked: &Asked) {
         let stable = self.stable();
         if asked.request.token.0.0 > stable {
-            return self.answer(asked, Outcome::Refused(Refusal::Behind), 0);
+            return self.refuse_token(asked);
         }
         let record = self.replica.durable.record(self.policy, key);
         let found = record.at(stable).and_then(|(_, value)| value.clone());

@@ -8,8 +8,9 @@
 //! recovery.
 
 use super::step::Turn;
-use crate::{HomeRegion, Message, RELAY, Timer, Told};
-use holdfast_contract::vocabulary::{Map, ReplicaId};
+use crate::{HomeRegion, Message, Timer, Told};
+use holdfast_contract::recovery::Recovers;
+use holdfast_contract::vocabulary::ReplicaId;
 
 impl HomeRegion {
     /// Whether regions pass on the log entries of an unresponsive region. That takes at least three
@@ -21,30 +22,29 @@ impl HomeRegion {
 
 impl Turn<'_> {
     /// # Rule 4.2: *Ask for a relay*, if there are at least three regions
-    /// 1. Send `Recovered` with the reserved nonce 0 to all other regions except the silent one.
-    ///    The state in the message is empty except for `applied[silent]`, which is included even if
-    ///    it is 0.
+    /// 1. Send `AskRelay` with `applied[silent]` to all other regions except the silent one.
     /// 2. Arm `Silence` for the silent region.
     pub(crate) fn ask_for_relay(&mut self, silent: ReplicaId) {
-        let applied = [(silent, self.replica.durable.applied(silent))].into();
-        let (closed, records, answered) = (Default::default(), Map::default(), Map::default());
-        let told = Told { time: 0, applied, closed, records, answered };
+        let applied = self.replica.durable.applied(silent);
         for other in self.policy.others(self.me).filter(|other| *other != silent) {
-            self.send(other, Message::Recovered { nonce: RELAY, told: Some(told.clone()) });
+            self.send(other, Message::AskRelay { silent, applied });
         }
         self.effects.arm.push(Timer::Silence(silent));
     }
 
-    /// # Rule 4.3: On message `Recovered` with the nonce 0
+    /// # Rule 4.3: On message `AskRelay`
     /// 1. If this region has applied more of the silent region's entries than the message reports,
-    ///    and is not recovering, answer `Recover` with the nonce 0 and this region's state. The
-    ///    sender then merges that state into its own (rule 3.2).
-    pub(crate) fn relay(&mut self, to: ReplicaId, theirs: &Told) {
+    ///    and is not recovering, answer `Relay` with this region's state.
+    pub(crate) fn on_ask_relay(&mut self, from: ReplicaId, silent: ReplicaId, applied: u64) {
         let durable = &self.replica.durable;
-        let has_more =
-            theirs.applied.iter().any(|(region, count)| durable.applied(*region) > *count);
-        if has_more && durable.doubt.is_none() {
-            self.send(to, Message::Recover { nonce: RELAY, told: Some(self.told()) });
+        if durable.applied(silent) > applied && durable.doubt.is_none() {
+            self.send(from, Message::Relay(self.state()));
         }
+    }
+
+    /// # Rule 4.4: On message `Relay`
+    /// 1. *Merge* the state.
+    pub(crate) fn on_relay(&mut self, told: &Told) {
+        self.merge_state(told);
     }
 }

@@ -1,11 +1,11 @@
 //! Replicates logs between regions. Each region sends its own log to all others, which apply it in
 //! order and without gaps.
 
-use super::generation::Generation;
 use super::record::Stamp;
 use super::state::{Change, Entry};
 use super::step::Turn;
-use crate::{Message, RELAY, ReadRule, Safeguard, Timer};
+use crate::{Message, ReadRule, Safeguard, Timer};
+use holdfast_contract::recovery::Recovers;
 use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 
 impl Turn<'_> {
@@ -128,15 +128,26 @@ impl Turn<'_> {
     }
 
     /// # Core rule 2.3: On timer `Gossip`
-    /// 1. Send `Have` to each other region `r`, with `m.applied := applied[r]`,
+    /// 1. If `awaited > time`, set `time := awaited`, and persist. Clear `awaited`.
+    /// 2. Send `Have` to each other region `r`, with `m.applied := applied[r]`,
     ///    `m.made := applied[me]` and `m.time := time`.
-    /// 2. Arm the timer again.
+    /// 3. Arm the timer again.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
+        let awaited = std::mem::take(&mut self.replica.awaited);
+        if self.advance_clock(awaited) {
+            self.persist();
+        }
         for other in self.policy.others(self.me) {
             self.send_progress(other);
         }
         self.effects.arm.push(Timer::Gossip);
+    }
+
+    /// Raises the clock to `time`. Returns whether it was behind.
+    fn advance_clock(&mut self, time: u64) -> bool {
+        let clock = &mut self.replica.durable.time;
+        std::mem::replace(clock, time.max(*clock)) < time
     }
 
     fn send_progress(&mut self, to: ReplicaId) {
@@ -152,17 +163,16 @@ impl Turn<'_> {
     ///
     /// # Core rule 2.4: On message `Have`
     /// 1. If there are at least three regions, restart `Silence` for the sender. In any case, set
-    ///    `known[sender] := max(known[sender], m.applied)`.
+    ///    `known[sender] := max(known[sender], m.applied)` and `time := max(time, m.time)`.
     /// 2. If `applied[sender] >= m.made`, this region has every entry that the sender had created,
     ///    so set `closed[sender] := max(closed[sender], m.time)`. If `closed` has no value for the
     ///    sender yet, store one, even if `m.time` is 0.
     /// 3. Remove from `entries` each entry that every other region has applied, according to
-    ///    `known`. Persist if `entries` or `closed` has changed.
+    ///    `known`. Persist if `entries`, `closed` or `time` has changed.
     /// 4. If `entries` has entries with numbers above `m.applied`, send up to `batch` of them back
     ///    in `Entries`, oldest first.
     /// 5. After any recovery in the cluster, the entry after `known[sender]` may be applied here
-    ///    but not in `entries`. In that case, first send this region's state in a `Recover` with
-    ///    the nonce 0.
+    ///    but not in `entries`. In that case, first send this region's state in a `Relay`.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
         if self.policy.relays() {
             self.effects.arm.push(Timer::Silence(from));
@@ -170,9 +180,10 @@ impl Turn<'_> {
         let has_all = self.replica.durable.applied(from) >= made;
         let counts = has_all || !self.policy.has(Safeguard::GapsNoticed);
         let is_later = counts && self.close(from, time);
+        let has_advanced = self.advance_clock(time);
         let known = self.replica.known.entry(from).or_default();
         *known = (*known).max(applied);
-        if self.drop_what_all_have() || is_later {
+        if self.drop_what_all_have() || is_later || has_advanced {
             self.persist();
         }
         self.relay_own_entries(from);
@@ -194,11 +205,11 @@ impl Turn<'_> {
     fn relay_own_entries(&mut self, to: ReplicaId) {
         let durable = &self.replica.durable;
         let next = self.replica.known.get(&to).map_or(1, |known| known.saturating_add(1));
-        if Generation::Proposed.of(&durable.answered) > 0
+        if durable.generations.proposed > 0
             && next <= durable.applied(self.me)
             && durable.entries.get(&next).is_none()
         {
-            self.send(to, Message::Recover { nonce: RELAY, told: Some(self.told()) });
+            self.send(to, Message::Relay(self.state()));
         }
     }
 

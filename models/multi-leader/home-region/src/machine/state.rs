@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::{HomeRegion, Record, Stamp};
-use holdfast_contract::encoding::last_field;
+use holdfast_contract::recovery::{Attempt, Generations, Recovery};
 use holdfast_contract::vocabulary::{
     Author, ClientId, Epoch, Key, Map, Outcome, ReplicaId, ReplicaSet, RequestId, Value,
 };
@@ -20,25 +20,17 @@ pub struct Replica {
     /// The regions that this region suspects of having failed, because no message has arrived from
     /// them for too long.
     pub suspected: ReplicaSet,
+    /// The highest session token that this region has seen ahead of `time`, since the last `Gossip`
+    /// timeout.
+    pub awaited: u64,
     /// How far this region has got with its recovery after a loss of data.
     pub recovery: Recovery,
-}
-
-/// The progress of a region through the three rounds of a recovery after its disk lost data.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Recovery {
-    /// Whether the first round is over: all other regions have sent their states, and this region
-    /// is sending them the merged state.
-    pub is_sharing: bool,
-    /// The regions that have answered in the current round. In the third round, the set also has
-    /// this region itself.
-    pub answered: ReplicaSet,
 }
 
 /// The part of a region's state that is stored on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// A Lamport clock: the highest time of any entry that this region has created or applied.
+    /// A Lamport clock: the highest time that this region has used or seen.
     pub time: u64,
     /// For each region, including this one, how many entries of that region's log have been applied
     /// here. The applied entries are always a prefix of the log.
@@ -50,16 +42,15 @@ pub struct Durable {
     /// The home region, the epoch and the versions of each key that has been written or moved.
     pub records: Map<Key, Record>,
     /// The client table: each client's last update request and its outcome, so that a retry is not
-    /// executed twice. After a recovery, the request numbers of the clients 2⁶⁴ − 1 and 2⁶⁴ − 2
-    /// hold the generation and the proposed generation.
+    /// executed twice.
     pub answered: Map<ClientId, Answered>,
     /// The entries of this region's own log that are kept for retransmission because another region
     /// may lack them, indexed by number.
     pub entries: Map<u64, Entry>,
-    /// The nonce that identifies the current round of a recovery. It is set only while this
-    /// region is recovering from a possible loss of data.
-    #[serde(deserialize_with = "last_field")]
-    pub doubt: Option<u64>,
+    /// The generation of this state, and the highest one that a recovery has proposed.
+    pub generations: Generations,
+    /// The current attempt to recover from a possible loss of data, if there is one.
+    pub doubt: Option<Attempt>,
 }
 
 /// An entry of the client table: a client's last update request, its outcome, and the logical time

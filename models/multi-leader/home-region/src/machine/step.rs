@@ -1,9 +1,9 @@
 //! The entry points of the state machine: starting a region, and passing each input to its handler.
 
-use super::message::RELAY;
-use super::state::{Durable, Recovery, Replica};
+use super::state::{Durable, Replica};
 use crate::{Disaster, HomeRegion, Message, Timer};
 use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::recovery::Recovery;
 use holdfast_contract::vocabulary::{
     ClientId, Epoch, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Request,
     Timestamp, Token,
@@ -41,6 +41,7 @@ impl Protocol for HomeRegion {
             durable: durable.cloned().unwrap_or_default(),
             known: Default::default(),
             suspected: ReplicaSet::EMPTY,
+            awaited: 0,
             recovery: Recovery::default(),
         };
         let mut turn = Turn { policy: self, me, replica: &mut replica, effects };
@@ -133,11 +134,12 @@ impl Turn<'_> {
         }
         self.on_sign_of_life(from);
         match message {
-            Message::Recover { nonce, told } => self.on_recover(from, nonce, told.as_ref()),
-            Message::Recovered { nonce: RELAY, told: Some(told) } => self.relay(from, &told),
-            Message::Recovered { nonce, told } => self.on_recovered(from, nonce, told.as_ref()),
+            Message::Recovery(message) => self.on_recovery(from, &message),
+            Message::AskRelay { silent, applied } => self.on_ask_relay(from, silent, applied),
             // ignored: the region does not know yet whether it can keep its disk.
-            Message::Entries(_) | Message::Have { .. } if self.replica.is_announcing() => {}
+            Message::Entries(_) | Message::Have { .. } | Message::Relay(_)
+                if self.replica.is_announcing() => {}
+            Message::Relay(told) => self.on_relay(&told),
             Message::Entries(entries) => self.on_entries(from, entries),
             Message::Have { applied, made, time } => self.on_have(from, applied, made, time),
             Message::Forward { by, .. } if by.0 >= self.policy.replicas => {
@@ -146,7 +148,10 @@ impl Turn<'_> {
             Message::Forward { client, request, by, epoch } => {
                 self.on_request(Asked { client, request, by, epoch });
             }
-            Message::Answer { client, reply } => self.effects.reply.push((client, reply)),
+            Message::Answer { client, reply } => {
+                self.await_time(reply.token.0.0);
+                self.effects.reply.push((client, reply));
+            }
         }
     }
 

@@ -43,7 +43,7 @@ impl Turn<'_> {
             return;
         }
         if asked.request.token.0.0 > self.replica.durable.time.saturating_add(MOST_AHEAD) {
-            return self.answer(&asked, Outcome::Refused(Refusal::Behind), 0);
+            return self.refuse_token(&asked);
         }
         match self.role(&key, &asked) {
             Role::Home => self.decide(&key, &asked, Vec::new()),
@@ -55,6 +55,24 @@ impl Turn<'_> {
                 self.decide(&key, &asked, vec![taken_over]);
             }
             Role::Elsewhere(home, epoch) => self.forward(home, epoch, asked),
+        }
+    }
+
+    /// Refuses a request whose token is ahead of this region.
+    pub(crate) fn refuse_token(&mut self, asked: &Asked) {
+        self.await_time(asked.request.token.0.0);
+        self.answer(asked, Outcome::Refused(Refusal::Behind), 0);
+    }
+
+    /// # Rule 3.3: *Await* the token of an `Answer`, or one for which a request is refused
+    /// 1. If `token > time`, set `awaited := max(awaited, min(token, time + 2³²))`. The token may
+    ///    be the time of an entry that was lost with a disk. No entry would bring that time, so
+    ///    gossip has to advance the clocks of all regions (rules 2.3 and 2.4).
+    pub(crate) fn await_time(&mut self, token: u64) {
+        let time = self.replica.durable.time;
+        if token > time {
+            let awaited = token.min(time.saturating_add(MOST_AHEAD));
+            self.replica.awaited = self.replica.awaited.max(awaited);
         }
     }
 

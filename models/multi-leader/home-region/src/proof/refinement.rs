@@ -160,6 +160,7 @@ fn judge(
 /// The claims about `key` in the entries or the state that the step applies.
 fn heard(step: &Handled<'_, HomeRegion>, key: &Key, (was, is): (&Durable, &Durable)) -> Vec<Claim> {
     let Some(Input::Message { from, message }) = step.input else { return Vec::new() };
+    let claim = |told: &crate::Told| told.records.get(key).map(Claim::of_record);
     match message {
         Message::Entries(entries) => {
             let applied = was.applied(*from) + 1..=is.applied(*from);
@@ -167,11 +168,17 @@ fn heard(step: &Handled<'_, HomeRegion>, key: &Key, (was, is): (&Durable, &Durab
                 entries.iter().filter(|it| it.key == *key && applied.contains(&it.number));
             entries.filter_map(|entry| Claim::of_entry(*from, entry)).collect()
         }
-        Message::Recovered { nonce, .. } if was.doubt != Some(*nonce) => Vec::new(),
-        Message::Recover { told, .. } | Message::Recovered { told, .. } => Vec::from_iter(
-            told.as_ref().and_then(|told| told.records.get(key)).map(Claim::of_record),
-        ),
-        Message::Have { .. } | Message::Forward { .. } | Message::Answer { .. } => Vec::new(),
+        Message::Recovery(message) => {
+            let round = step.before.process.as_ref().map(|it| it.replica.recovery.round);
+            let is_heeded =
+                message.answers().is_none_or(|asked| Some(asked) == was.doubt.zip(round));
+            Vec::from_iter(message.state().filter(|_| is_heeded).and_then(claim))
+        }
+        Message::Relay(told) => Vec::from_iter(claim(told)),
+        Message::Have { .. }
+        | Message::Forward { .. }
+        | Message::Answer { .. }
+        | Message::AskRelay { .. } => Vec::new(),
     }
 }
 

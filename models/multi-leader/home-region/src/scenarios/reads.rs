@@ -141,7 +141,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Reads";
         "Is a snapshot complete if a region ignores gaps in the entries that it received?"
         without(Safeguard::GapsNoticed, reading(ReadRule::Snapshot, 2)), repeats(1), TWO_KEYS;
         reached A_READ_FINDS_A_VALUE;
-        violated SNAPSHOTS_ARE_COMPLETE 6;
+        violated SNAPSHOTS_ARE_COMPLETE 4;
 
     "three-updates-in-copies" [B14] thorough
         "Are reads of local copies causally consistent if writers send their session tokens?"

@@ -239,5 +239,6 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
     "made-up-token-outruns-a-recovery"
         "Can a session read again if a recovery has given up a write that carried a huge token, which no region had issued?"
         HomeRegion::fixed(2), RESTORED.sparing(&[1]), MADE_UP_TOKEN;
-        violated EVERY_REPLICA_SERVES 13;
+        reached A_DOUBT_ENDS;
+        holds EVERY_REPLICA_SERVES;
 };

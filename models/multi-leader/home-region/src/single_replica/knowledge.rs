@@ -35,6 +35,7 @@ pub(super) fn of_entry(maker: ReplicaId, entry: &Entry) -> Told {
         closed: [(maker, time)].into(),
         records,
         answered,
+        generations: Default::default(),
     }
 }
 

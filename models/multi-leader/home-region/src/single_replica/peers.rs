@@ -1,15 +1,16 @@
 //! The inputs of the single-replica check: the messages and requests that other regions and clients
 //! may send to the region under test.
 
+use holdfast_cluster::recovery::{answers, questions};
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;
+use holdfast_contract::recovery::Generations;
 use holdfast_contract::vocabulary::{
     Author, ClientId, Epoch, Key, Outcome, ReplicaId, ReplicaSet, Reply, RequestId,
 };
 
 use super::knowledge::{join, of_entry};
-use crate::machine::generation::Generation;
-use crate::{Change, Durable, Entry, HomeRegion, Message, RELAY, Replica, Settled, Told};
+use crate::{Change, Durable, Entry, HomeRegion, Message, Replica, Settled, Told};
 
 /// What the home of the key has done.
 #[derive(Clone, Copy, Debug)]
@@ -38,9 +39,6 @@ pub(super) struct Cast {
 }
 
 type Sent = Vec<(ReplicaId, Message)>;
-
-/// The nonce of another region's recovery.
-const FOREIGN_NONCE: u64 = 7;
 
 const EARLIER_CLIENT: ClientId = ClientId(3);
 
@@ -165,7 +163,7 @@ impl Cast {
             // The first home lacks none of its own entries, but does not know that the key has
             // left.
             let told = Told { records: Default::default(), ..replica.durable.told() };
-            sent.push((first_home, Message::Recover { nonce: FOREIGN_NONCE, told: Some(told) }));
+            sent.extend(questions([&told]).map(|it| (first_home, Message::Recovery(it))));
         }
         let made = replica.durable.applied(self.me);
         let known = self
@@ -173,30 +171,25 @@ impl Cast {
             .iter()
             .filter(|it| self.merges && it.applied.get(&self.me).is_none_or(|it| *it <= made));
         for state in known {
-            let question = Told { applied: state.applied.clone(), ..Durable::default().told() };
-            sent.push((from, Message::Recovered { nonce: RELAY, told: Some(question) }));
-            sent.extend(
-                [RELAY, FOREIGN_NONCE]
-                    .map(|nonce| (from, Message::Recover { nonce, told: Some(state.clone()) })),
-            );
-            sent.push((from, Message::Recover { nonce: FOREIGN_NONCE, told: None }));
+            let asks = state.applied.iter().flat_map(|(&silent, &applied)| {
+                [0, applied].map(|applied| Message::AskRelay { silent, applied })
+            });
+            let recoveries = questions([state]).map(Message::Recovery);
+            let all = asks.chain(recoveries).chain([Message::Relay(state.clone())]);
+            sent.extend(all.map(|message| (from, message)));
         }
     }
 
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
-        let Some(nonce) = replica.durable.doubt else { return };
+        let Some(attempt) = replica.durable.doubt else { return };
         let states =
             &self.states[if self.policy.replicas > 3 { self.states.len() - 1 } else { 0 }..];
         // One state is from a later generation than the first.
-        let mut later = states.first().cloned();
-        later.iter_mut().for_each(|it| Generation::Current.raise(&mut it.answered, 1));
-        let without_data = later.clone();
-        later.iter_mut().for_each(|it| Generation::Proposed.raise(&mut it.answered, 1));
-        for from in self.next_after(replica.recovery.answered.without(self.me)) {
-            let answers = states.iter().chain(&later).chain(&without_data).cloned().map(Some);
-            let answers = answers.chain(replica.recovery.is_sharing.then_some(None));
-            sent.extend(answers.map(|told| (from, Message::Recovered { nonce, told })));
-            sent.push((from, Message::Recovered { nonce: nonce + 1, told: None }));
+        let generations = Generations { current: 1, proposed: 1 };
+        let later = states.first().map(|it| Told { generations, ..it.clone() });
+        for from in self.next_after(replica.recovery.answered) {
+            let answers = answers(attempt, replica.recovery.round, states.iter().chain(&later));
+            sent.extend(answers.map(|it| (from, Message::Recovery(it))));
         }
     }
 }
@@ -222,6 +215,6 @@ impl Peers<HomeRegion> for Cast {
 
     /// Each copy of an announcement starts a round.
     fn is_within_bounds(&self, replica: &Replica) -> bool {
-        Generation::Proposed.of(&replica.durable.answered) <= 200
+        replica.durable.generations.proposed <= 2
     }
 }

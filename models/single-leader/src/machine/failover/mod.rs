@@ -39,11 +39,21 @@ pub(crate) trait Voting {
     /// Handles the election timeout.
     fn on_suspect(&self, turn: &mut Turn<'_>);
 
-    /// Handles a request for a vote, from a candidate whose log ends at `last`.
-    fn on_request_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, last: LogMark);
+    /// Handles a request for a vote, from a candidate whose log ends at `last`. The candidate's
+    /// epoch and incarnation identify the `election`.
+    fn on_request_vote(
+        &self,
+        turn: &mut Turn<'_>,
+        from: ReplicaId,
+        election: (Epoch, u64),
+        last: LogMark,
+    );
 
     /// Handles the answer to such a request.
     fn on_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, granted: bool);
+
+    /// Handles a replica's report of its epoch.
+    fn on_newer_epoch(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch);
 
     /// Handles the end of a candidate's wait for answers, if this kind limits that wait.
     fn on_decide(&self, _turn: &mut Turn<'_>) {}
@@ -58,7 +68,7 @@ pub(crate) trait Failover: Voting {
     fn on_restart(&self, turn: &mut Turn<'_>);
 
     /// Whether to handle `message`. If not, its sender is a leader that this replica must not
-    /// follow, and has been answered.
+    /// follow.
     fn admit(&self, turn: &mut Turn<'_>, from: ReplicaId, message: &Message) -> bool;
 
     /// Whether the leader may commit up to `position`, which has enough acknowledgements.
@@ -69,6 +79,11 @@ pub(crate) trait Failover: Voting {
 
     /// Whether the leader may append this membership change now.
     fn may_change(&self, turn: &Leading<'_>, change: &Operation) -> bool;
+
+    /// Whether the leader may remove `member` although no operator forces that.
+    fn may_remove(&self, _turn: &Leading<'_>, _member: ReplicaId) -> bool {
+        true
+    }
 
     /// Whether `joiner` has enough of the log to take part in failovers.
     fn may_join(&self, turn: &Leading<'_>, joiner: ReplicaId) -> bool;

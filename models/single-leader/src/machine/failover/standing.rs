@@ -70,12 +70,9 @@ impl Turn<'_> {
     /// Sends the current epoch to every other replica except `informed`, which get a vote request.
     ///
     /// # Rule 2.10: *Spread the epoch*, before the rule of `Suspect`
-    /// 1. Unless `epoch` is 1, send `Vote` with `granted = false` to each configured replica that
+    /// 1. Unless `epoch` is 1, send `NewerEpoch` to each configured replica that
     ///    is not asked for its vote. An outsider or a recovering replica asks none, and a lagging
     ///    member does not ask those that have joined since. An outsider arms `Suspect` again.
-    /// 2. Drop a `Vote` with `granted = false`, without adopting its epoch, if this replica is an
-    ///    outsider, or if it sends the sender neither entries nor vote requests. A removed replica
-    ///    could otherwise depose the leader again and again.
     ///
     /// # Other settings
     /// - `witnesses`, `arbiters`: on an election timeout, these members spread their epoch (rule
@@ -84,11 +81,17 @@ impl Turn<'_> {
         let epoch = self.replica.durable.epoch;
         let others = ReplicaSet::first(self.policy.replicas).difference(informed).without(self.me);
         for replica in others.iter().filter(|_| epoch > FIRST_EPOCH) {
-            self.send(replica, Message::Vote { epoch, granted: false });
+            self.send(replica, Message::NewerEpoch { epoch });
         }
     }
 
-    /// Whether this replica may be waiting for the answers of its peers. Part of rule 2.10.
+    /// Whether this replica may be waiting for the answers of its peers.
+    ///
+    /// # Rule 2.11: On message `NewerEpoch`
+    /// 1. Drop it, without adopting its epoch, if this replica is an outsider, or if it sends the
+    ///    sender neither entries nor vote requests. A removed replica could otherwise depose the
+    ///    leader again and again.
+    /// 2. Otherwise adopt the epoch if it is later than `epoch`.
     pub(super) fn awaits_answers(&self) -> bool {
         matches!(self.replica.role, Role::Leader(_)) || !self.is_outsider()
     }

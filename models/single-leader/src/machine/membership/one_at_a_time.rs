@@ -83,7 +83,9 @@ impl Leading<'_> {
         if waits || !self.policy.failover().may_change(self, operation) {
             return Some(Refusal::ChangeUnderWay);
         }
-        (!terms.is_forced() && !self.keeps_a_quorum(operation)).then_some(Refusal::Unavailable)
+        let splits = matches!(*operation, Operation::RemoveReplica(member) if !self.policy.failover().may_remove(self, member));
+        let is_safe = !splits && self.keeps_a_quorum(operation);
+        (!is_safe && !terms.is_forced()).then_some(Refusal::Unavailable)
     }
 
     /// Whether enough of the members that result from `change` are answering the leader. Otherwise

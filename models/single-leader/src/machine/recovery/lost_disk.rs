@@ -9,9 +9,7 @@
 //! replica has that leader's log.
 //!
 //! A candidate may also lose the record of its candidacy, and start a second election in the same
-//! epoch. A vote does not say which of the two elections it belongs to. So the protocol relies on a
-//! guarantee of the network layer: an answer is never delivered to a replica that has restarted
-//! since it asked.
+//! epoch. So a vote names the candidate's incarnation, which every recovery raises.
 //!
 //! A disk that was restored from a backup may look intact, so the replica does not start a recovery
 //! by itself. But the leader knows what each follower has acknowledged. If a follower reports less
@@ -22,9 +20,7 @@
 //! refuse every candidate of that epoch, so it cannot vote twice in the epoch, and no extra field
 //! is needed for that.
 //!
-//! Under other rules of commit or failover, the others may be unable to commit without the replica.
-//! The leader then counts the entries that the replica has stored. The replica still neither leads,
-//! votes nor answers reads until its recovery entry is committed.
+//! Under other rules of commit or failover, the leader ends the recovery: see `readmission.rs`.
 //!
 //! With a controller, a recovery ends once the controller has taken the replica out of the in-sync
 //! set. A trusted replica takes part at once. It still raises its incarnation, so that the leader
@@ -39,12 +35,6 @@ use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
     ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, RequestId,
 };
-
-/// The value of `nonce` that turns a [`Message::AppendedInDoubt`] into a reminder. The leader sends
-/// a reminder to show a follower what it has acknowledged, so that the follower can detect lost
-/// data. No recovery uses this value. Earlier releases ignore a reminder, because to them it is an
-/// answer sent to a replica that is not the leader.
-pub const REMINDER: u64 = 0;
 
 impl SingleLeader {
     /// Whether the other replicas can commit and elect without one that is recovering, which needs
@@ -70,13 +60,6 @@ impl SingleLeader {
             Election::Never | Election::Fenced | Election::Appointed { .. } => return false,
         };
         self.replicas >= fewest && self.without_data().is_empty()
-    }
-
-    /// Whether a recovering follower's entries count towards a commit. Outside Raft, the others may
-    /// be unable to commit its recovery entry without it, as with `ack all`.
-    #[must_use]
-    pub(crate) fn counts_recovering(&self) -> bool {
-        self.ack != AckRule::Majority || !self.elects_by_majority()
     }
 
     /// Whether a replica recovers if its disk has lost data. Otherwise it takes part at once.
@@ -149,7 +132,7 @@ impl SingleLeader {
 impl Turn<'_> {
     /// Handles the leader's reminder that this replica has acknowledged the log up to `position`.
     ///
-    /// # Rule 6.5: On message `AppendedInDoubt` with the nonce 0, which is a reminder
+    /// # Rule 6.5: On message `Remind`
     /// 1. Do not adopt a later epoch from this message, unlike from other messages (rule 1.3). Drop
     ///    the message unless `m.epoch = epoch`.
     /// 2. The message says what this replica has acknowledged earlier. If
@@ -227,7 +210,7 @@ impl Turn<'_> {
     /// 2. On `Confirm`, *follow* the sender, but do not answer.
     /// 3. Drop a `PreVote` or `RequestVote` without adopting its epoch.
     pub(crate) fn end_recovery(&mut self) {
-        let Some(nonce) = self.replica.doubt else { return };
+        let Some(nonce) = self.replica.doubt.filter(|_| !self.policy.readmits()) else { return };
         let committed = self.replica.commit_position;
         let returned = self.replica.exposed.answered(ClientId::of(self.me));
         let is_told = returned
@@ -249,8 +232,8 @@ impl Progress {
     /// # Rule 6.4: *Remind* a follower, before the incarnations are compared (6.8)
     /// 1. Compare the message with the follower's `Progress`. The follower may have lost data if
     ///    `m.incarnation < incarnation`, or if the two are equal and a `NotAppended` has
-    ///    `m.resume < matched`. In that case, send it `AppendedInDoubt` with that `incarnation`,
-    ///    with `matched` as the position, and with the nonce 0.
+    ///    `m.resume < matched`. In that case, send it `Remind` with that `incarnation`, and with
+    ///    `matched` as the position.
     ///
     /// # Other settings
     /// - `rejoin trusted`: a leader sends a reminder (rule 6.4) only in answer to a `NotAppended`
@@ -263,32 +246,26 @@ impl Progress {
     ) -> Option<Message> {
         let reported = (incarnation, resume.unwrap_or(self.matched));
         let (incarnation, position) = (self.incarnation, self.matched);
-        (reported < (incarnation, position)).then_some(Message::AppendedInDoubt {
+        (reported < (incarnation, position)).then_some(Message::Remind {
             epoch,
             position,
             incarnation,
-            nonce: REMINDER,
         })
     }
 }
 
 impl Leading<'_> {
     /// Handles a recovering follower's report that it has the log up to `position`. The report does
-    /// not count as an acknowledgement in Raft. The leader appends an entry whose commit will end
+    /// not count as an acknowledgement. The leader appends an entry whose commit will end
     /// the follower's recovery, unless the log already has that entry.
     ///
-    /// # Rule 6.3: On message `AppendedInDoubt` with a nonce other than 0, at a leader
+    /// # Rule 6.3: On message `AppendedInDoubt`, at a leader
     /// 1. Handle the message like a follower's `Appended` (rule 3.6), but do not commit. Record its
     ///    position in `held` instead of `matched`, so that it does not count towards a majority. Do
     ///    not add the sender to `heard`: a leader that reaches only recovering followers has to
     ///    step down.
     /// 2. *Append* the sender's recovery entry for `m.nonce`, unless the log already has it
     ///    according to the client table of `tip`. Appending also runs *commit* and *replicate*.
-    ///
-    /// # Other settings
-    /// - `rejoin in-doubt`: unless both commits and elections need a majority, the leader then also
-    ///   handles an `AppendedInDoubt` (rule 6.3) as an `Appended` (rule 3.6), so that its position
-    ///   counts towards a commit. It still does not add the sender to `heard`.
     pub(crate) fn on_appended_in_doubt(
         &mut self,
         from: ReplicaId,
@@ -312,8 +289,8 @@ impl Leading<'_> {
             self.advance_commit_index();
             self.replicate();
         }
-        if self.policy.counts_recovering() && !self.has_stepped_down() {
-            self.on_appended(from, position, incarnation);
+        if self.policy.readmits() && !self.has_stepped_down() {
+            self.readmit(from, incarnation);
         }
     }
 }

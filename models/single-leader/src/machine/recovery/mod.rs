@@ -3,6 +3,7 @@
 
 mod start;
 pub(crate) mod lost_disk;
+mod readmission;
 pub(crate) mod saving;
 #[cfg(feature = "model-checking")]
 pub(crate) mod half_saved;

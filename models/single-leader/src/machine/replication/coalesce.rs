@@ -16,12 +16,13 @@ impl SingleLeader {
     pub fn coalesce(&self, earlier: &mut Message, later: Message, room: usize) -> Option<Message> {
         match (earlier, later) {
             (
-                Message::Append { epoch, previous, entries, commit },
+                Message::Append { epoch, previous, entries, commit, incarnation: _ },
                 Message::Append {
                     epoch: later_epoch,
                     previous: later_previous,
                     entries: mut more,
                     commit: later_commit,
+                    incarnation: _,
                 },
             ) if *epoch == later_epoch
                 && end(*previous, entries) == later_previous

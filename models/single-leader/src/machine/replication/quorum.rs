@@ -85,38 +85,41 @@ impl Leading<'_> {
     ///   replicas as in sync, nothing is committed, and the leader refuses updates with
     ///   `Unavailable` (rule 3.1).
     pub(crate) fn held_by_rule(&self) -> LogPosition {
+        self.reached_by_rule(|id| self.held(id))
+    }
+
+    /// The highest position that satisfies the setting `ack`, if each replica has the log up to
+    /// `held`.
+    pub(crate) fn reached_by_rule(&self, held: impl Fn(ReplicaId) -> LogPosition) -> LogPosition {
+        // The leader and `count` of the `followers`.
+        let by =
+            |count, followers: ReplicaSet| reached_by(count + 1, followers.with(self.me), &held);
+        let in_sync = self.leader.awaited(self.replica.members).without(self.me);
         match self.policy.ack {
             AckRule::Asynchronous => self.replica.durable.log.last_position(),
-            AckRule::Followers(count) => self.held_by(usize::from(count), self.others()),
-            AckRule::All => self.held_in_sync(),
+            AckRule::Followers(count) => by(usize::from(count), self.others()),
+            AckRule::All => by(in_sync.len(), in_sync),
             AckRule::InSync { at_least } => {
                 let enough = self.leader.surely_in_sync().len() >= usize::from(at_least);
-                if enough { self.held_in_sync() } else { LogPosition::ZERO }
+                if enough { by(in_sync.len(), in_sync) } else { LogPosition::ZERO }
             }
-            AckRule::Majority => self.held_by_majority(),
+            AckRule::Majority => self.reached_by_majority(&held),
         }
     }
 
     /// The last position that a majority of the members has stored.
     pub(crate) fn held_by_majority(&self) -> LogPosition {
+        self.reached_by_majority(|id| self.held(id))
+    }
+
+    fn reached_by_majority(&self, held: impl Fn(ReplicaId) -> LogPosition) -> LogPosition {
         let uncounted = self.policy.has(Safeguard::LearnersUncounted);
         let learners = if uncounted { ReplicaSet::EMPTY } else { self.leader.learners };
-        self.policy.reached_by_majority(self.replica, learners, |id| self.held(id))
-    }
-
-    /// The last position that the whole in-sync set has stored.
-    fn held_in_sync(&self) -> LogPosition {
-        let followers = self.leader.awaited(self.replica.members).without(self.me);
-        self.held_by(followers.len(), followers)
-    }
-
-    /// The last position that this replica and at least `count` of `followers` have stored.
-    fn held_by(&self, count: usize, followers: ReplicaSet) -> LogPosition {
-        reached_by(count + 1, followers.with(self.me), |id| self.held(id))
+        self.policy.reached_by_majority(self.replica, learners, held)
     }
 
     /// The position up to which `replica` is known to have this leader's log.
-    fn held(&self, replica: ReplicaId) -> LogPosition {
+    pub(crate) fn held(&self, replica: ReplicaId) -> LogPosition {
         let last = self.replica.durable.log.last_position();
         if replica == self.me { self.held_here() } else { self.leader.matched(replica).min(last) }
     }

@@ -24,14 +24,15 @@ impl Message {
     /// already installed the snapshot accepts it and needs no second copy.
     #[must_use]
     pub fn heartbeat(&self) -> Option<Self> {
-        let (epoch, previous, commit) = if let Self::Append { epoch, previous, commit, .. } = self {
-            (*epoch, *previous, *commit)
-        } else if let Self::Snapshot { epoch, snapshot, commit, .. } = self {
-            (*epoch, snapshot.applied, *commit)
-        } else {
-            return None;
-        };
-        Some(Self::Append { epoch, previous, entries: Vec::new(), commit })
+        let (previous, epoch, commit, incarnation) =
+            if let Self::Append { epoch, previous, commit, incarnation, .. } = *self {
+                (previous, epoch, commit, incarnation)
+            } else if let Self::Snapshot { epoch, ref snapshot, commit, incarnation, .. } = *self {
+                (snapshot.applied, epoch, commit, incarnation)
+            } else {
+                return None;
+            };
+        Some(Self::Append { epoch, previous, entries: Vec::new(), commit, incarnation })
     }
 
     /// Removes the first `count` entries of an `Append`. If no entry is left, the message becomes a
@@ -48,12 +49,20 @@ impl Message {
     /// Splits an `Append` with several entries in two. `self` keeps the first half, and the second
     /// half is returned.
     pub fn split(&mut self) -> Option<Self> {
-        let Self::Append { epoch, previous, entries, commit } = self else { return None };
+        let Self::Append { epoch, previous, entries, commit, incarnation } = self else {
+            return None;
+        };
         let first = entries.len() / 2;
         let last = entries.get(first.checked_sub(1)?)?;
         let previous = LogMark { epoch: last.epoch, position: previous.position.plus(first) };
         let entries = entries.split_off(first);
-        Some(Self::Append { epoch: *epoch, previous, entries, commit: *commit })
+        Some(Self::Append {
+            epoch: *epoch,
+            previous,
+            entries,
+            commit: *commit,
+            incarnation: *incarnation,
+        })
     }
 }
 

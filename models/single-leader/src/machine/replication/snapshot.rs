@@ -18,6 +18,7 @@ impl Leading<'_> {
             snapshot: durable.snapshot.clone(),
             entries: durable.log.entries().clone(),
             commit,
+            incarnation: durable.incarnation,
         };
         let next = durable.log.last_position().next();
         if let Some(progress) = self.leader.followers.get_mut(&follower) {

@@ -101,14 +101,14 @@ impl Things<'_> {
         was: Option<Machine<'_>>,
     ) {
         let Some(Input::Message { from, message }) = step.input else { return };
-        if let (Message::Vote { epoch, granted: true }, Some(was)) = (message, was)
+        if let (Message::Vote { epoch, granted: true, incarnation }, Some(was)) = (message, was)
             && was.votes().is_some()
-            && *epoch == was.durable.epoch
+            && (*epoch, *incarnation) == (was.durable.epoch, was.durable.incarnation)
         {
             self.show_granted(Side::Before, (*from, self.id), *epoch, was.durable.log.last_mark());
         }
         for (to, sent) in step.sent {
-            if let (Message::Vote { epoch, granted: true }, Message::RequestVote { last, .. }) =
+            if let (Message::Vote { epoch, granted: true, .. }, Message::RequestVote { last, .. }) =
                 (sent, message)
             {
                 self.show_granted(Side::After, (self.id, *to), *epoch, *last);

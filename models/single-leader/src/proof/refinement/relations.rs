@@ -126,11 +126,11 @@ impl Things<'_> {
             Message::Appended { epoch, position, .. } => {
                 self.show_acknowledged(side, from, epoch, position);
             }
-            Message::RequestVote { epoch, last } => {
+            Message::RequestVote { epoch, last, .. } => {
                 let (epoch, last) = (self.epoch(epoch), self.entry(last));
                 self.account.show(side, "asked", &[sender, epoch, last]);
             }
-            Message::Vote { epoch, granted: true } => {
+            Message::Vote { epoch, granted: true, .. } => {
                 let (epoch, candidate) = (self.epoch(epoch), self.replica(to));
                 self.account.show(side, "voted", &[sender, epoch, candidate]);
             }
@@ -151,6 +151,9 @@ impl Things<'_> {
             Message::Vote { granted: false, .. }
             | Message::NotAppended { .. }
             | Message::AppendedInDoubt { .. }
+            | Message::Remind { .. }
+            | Message::Readmit { .. }
+            | Message::NewerEpoch { .. }
             | Message::PreVote { .. }
             | Message::PreVoted { .. }
             | Message::TakeOver { .. }

@@ -20,10 +20,14 @@ impl Step<'_, '_> {
             return;
         }
         match self.message {
-            Some((from, Message::RequestVote { epoch, last })) => {
+            Some((from, Message::RequestVote { epoch, last, .. })) => {
                 self.omit_vote(from, *epoch, *last)
             }
-            Some((from, Message::Vote { granted: true, .. })) => self.omit_victory(from),
+            Some((from, Message::Vote { granted: true, incarnation, .. }))
+                if *incarnation == self.was.durable.incarnation =>
+            {
+                self.omit_victory(from)
+            }
             Some((_, Message::Append { epoch, .. })) => self.omit_reception(*epoch, false),
             Some((_, Message::Snapshot { epoch, .. })) => self.omit_reception(*epoch, true),
             Some((_, Message::Confirm { epoch, round, .. })) => {

@@ -31,8 +31,11 @@ impl Postconditions<'_> {
             return Ok(());
         }
         demand(has_cause && self.may_start_election(), "wait for its turn to start an election")?;
-        let request =
-            Message::RequestVote { epoch: is.durable.epoch, last: was.durable.log.last_mark() };
+        let request = Message::RequestVote {
+            epoch: is.durable.epoch,
+            last: was.durable.log.last_mark(),
+            incarnation: is.durable.incarnation,
+        };
         demand(self.sends(self.asked(), |it| *it == request), "ask every voter")?;
         demand(step.armed.contains(&Timer::Suspect), "arm its election timeout")
     }

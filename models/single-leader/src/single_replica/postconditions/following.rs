@@ -11,7 +11,15 @@ impl Postconditions<'_> {
     /// `message` is of its epoch, or a later one.
     pub(super) fn follows(&self, from: ReplicaId, message: &Message) -> Verdict {
         let (was, is) = (self.was, self.is);
-        if let Message::AppendedInDoubt { epoch, position, incarnation, nonce: 0 } = *message {
+        if let Message::Readmit { epoch, position, incarnation } = *message {
+            let ends = was.doubt.is_some()
+                && (epoch, incarnation) == (was.durable.epoch, was.durable.incarnation);
+            let answer = Message::Appended { epoch, position, incarnation };
+            let has_ended = is.doubt.is_none() && self.step.sent_to(from).eq([&answer]);
+            let is_right = if ends { has_ended } else { was == is && self.step.sent.is_empty() };
+            return demand(is_right, "end the recovery that the leader has judged, and no other");
+        }
+        if let Message::Remind { epoch, position, incarnation } = *message {
             let own = (was.durable.incarnation, was.durable.log.last_position());
             let may_be_refilled = self.policy.rejoin == Rejoin::Trusted
                 && self.policy.controller().is_none()

@@ -189,7 +189,7 @@ impl Postconditions<'_> {
                 };
                 demand(now.matched == earlier.max(position), "record an acknowledgement")?;
             }
-            Message::AppendedInDoubt { incarnation, nonce: nonce @ 1.., position, .. }
+            Message::AppendedInDoubt { incarnation, nonce, position, .. }
                 if incarnation >= known.incarnation =>
             {
                 let recorded = is.tip.answered(ClientId::of(from)).map(|last| last.request);
@@ -223,12 +223,7 @@ impl Postconditions<'_> {
         let is_shorter = resume.is_some_and(|resume| resume < known.matched);
         if incarnation < known.incarnation || incarnation == known.incarnation && is_shorter {
             let (epoch, position) = (self.is.durable.epoch, known.matched);
-            let reminder = Message::AppendedInDoubt {
-                epoch,
-                position,
-                incarnation: known.incarnation,
-                nonce: 0,
-            };
+            let reminder = Message::Remind { epoch, position, incarnation: known.incarnation };
             let forgets =
                 [Persistence::LogOnly, Persistence::Nothing].contains(&self.policy.persistence);
             let is_due = forgets
@@ -242,8 +237,7 @@ impl Postconditions<'_> {
                 || sent.any(|it| *it == reminder);
             return demand(is_done, "remind a follower that claims less than it has acknowledged");
         }
-        let reminds =
-            self.step.sent_to(from).any(|it| matches!(it, Message::AppendedInDoubt { .. }));
+        let reminds = self.step.sent_to(from).any(|it| matches!(it, Message::Remind { .. }));
         demand(!reminds, "trust a follower that claims all that it has acknowledged")?;
         let log = &self.is.durable.log;
         let resume =

@@ -71,6 +71,9 @@ const fn epoch_of(message: &Message) -> Option<Epoch> {
         | Message::Confirm { epoch, .. }
         | Message::Confirmed { epoch, .. }
         | Message::AppendedInDoubt { epoch, .. }
+        | Message::Remind { epoch, .. }
+        | Message::Readmit { epoch, .. }
+        | Message::NewerEpoch { epoch }
         | Message::PreVote { epoch, .. }
         | Message::PreVoted { epoch }
         | Message::TakeOver { epoch, .. } => Some(epoch),
@@ -152,10 +155,11 @@ impl Postconditions<'_> {
                     && self.was.members.contains(from)
             }
             Message::TakeOver { .. } => self.policy.elects_by_majority(),
-            Message::Vote { granted: false, .. } => {
+            Message::Vote { incarnation, .. } => *incarnation == self.was.durable.incarnation,
+            Message::NewerEpoch { .. } => {
                 self.was.members.contains(from) && self.was.members.contains(self.step.me)
             }
-            other => !matches!(other, Message::AppendedInDoubt { nonce: 0, .. }),
+            other => !matches!(other, Message::Remind { .. } | Message::Readmit { .. }),
         };
         let epoch = epoch_of(message).filter(|_| binds);
         demand(epoch.is_none_or(|epoch| self.is.durable.epoch >= epoch), "adopt a later epoch")

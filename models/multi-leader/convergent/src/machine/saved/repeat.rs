@@ -79,7 +79,8 @@ impl SavedWrite {
     }
 
     /// # Rule 6.3: *Look for* a saved update
-    /// 1. An update from before the fork is present if its dot is in `delivered`. A write also
+    /// 1. An update from before the fork is present if its dot is in `delivered`. Any other
+    ///    write or deletion is uncertain if the key holds another type. A write also
     ///    counts as present if the register keeps only one version, and that version wins over it.
     /// 2. Otherwise the update is missing if it is unsent, if its dot is not in `delivered`, or if
     ///    its request is later than its client's entry in `answered`. But an `Add` of unknown
@@ -98,6 +99,9 @@ impl SavedWrite {
         let wins = |other: &Version| (other.stamp, other.dot) > (stamp, dot);
         match self.update() {
             _ if origin == Origin::Shared && is_delivered => Presence::Present,
+            None if cell.kind().is_some_and(|kind| kind != crate::Kind::Register) => {
+                Presence::Uncertain
+            }
             None if rule != RegisterRule::KeepAll && cell.register.versions().iter().any(wins) => {
                 Presence::Present
             }
@@ -144,7 +148,7 @@ impl SavedWrite {
         recovered: &Durable,
         current: &Durable,
     ) -> Option<(ClientId, Request)> {
-        let (key, Version { dot, author, value, .. }) = (self.key.clone(), &self.version);
+        let (key, Version { author, value, .. }) = (self.key.clone(), &self.version);
         let context = || {
             let register = self.cell(recovered).register;
             let replaced = register.versions().iter().filter(|it| self.replaces(it));
@@ -152,7 +156,7 @@ impl SavedWrite {
         };
         let (operation, terms) = match (self.update(), value.clone()) {
             (Some(update), _) => {
-                (update.operation(key, &self.cell(current), dot.replica)?, Terms::default())
+                (update.operation(key, &self.cell(current), &self.version)?, Terms::default())
             }
             (None, Some(value)) => (Operation::Write { key, value }, context()),
             (None, None) => (Operation::Delete { key }, context()),

@@ -1,11 +1,14 @@
 //! Extracts a replica's own updates from an old copy of its disk.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
 use super::{Baseline, Kind, Origin, SavedWrite, Update};
-use crate::{Cell, Change, Convergent, Durable, Event, Propagation, Stamp, Sum, Version};
+use crate::{
+    Cell, Change, Convergent, Durable, Event, Incarnation, Propagation, Stamp, Sum, Version,
+};
+use holdfast_contract::recovery::Attempt;
 use holdfast_contract::vocabulary::{Author, Context, Dot, Key, Outcome, ReplicaId, RequestId};
 
 /// Where the history of an old copy has left that of the lost disk, in numbers of the replica's own
@@ -40,12 +43,13 @@ impl Fork {
     /// Prepares the `blank` state from which replica `me` recovers after this fork.
     ///
     /// # Rule 6.4: Contexts of the clients of an old copy
-    /// 1. Before the recovery, record the replica's first dot after the fork in `removed`, under
-    ///    the marker `(me, 2⁴⁷ + doubt / 2¹⁶)`. A context from the copy could otherwise seem to
-    ///    cover updates of the lost disk. It is now outdated (rule 4.6).
+    /// 1. Before the recovery, add an incarnation with the replica's first counter after the fork,
+    ///    and with the generation `nonce / 2¹⁶`. A context from the copy could
+    ///    otherwise seem to cover updates of the lost disk. It is now outdated (rule 4.6).
     pub fn mark(self, me: ReplicaId, blank: &mut Durable) {
-        let first = Dot { replica: me, counter: self.earliest.saturating_add(1) };
-        blank.record_reuse_from(first, blank.time_of_doubt());
+        let (generation, first) =
+            (blank.doubt.map_or(0, Attempt::generation_floor), self.earliest.saturating_add(1));
+        blank.incarnations.insert(Incarnation { replica: me, generation, first });
     }
 
     const fn origin(self, dot: Dot) -> Origin {
@@ -106,12 +110,14 @@ impl Convergent {
                     Kind::Write { origin: fork.origin(version.dot), shared: fork.earliest, later };
                 saved.push(SavedWrite { key: key.clone(), version, kind });
             }
-            for (&Event { dot, stamp, author, .. }, update) in
+            for (&Event { dot, ref past, stamp, author, .. }, update) in
                 Update::all_in(cell, &events, baseline)
             {
                 let Some(update) = update.without(is_unsent) else { continue };
-                let (past, beside) = Default::default();
-                let version = Version { dot, past, beside, stamp, author, value: None };
+                // A removal also covers the additions that the ones in its list had replaced.
+                let past = past.clone().up_to(Dot { replica: me, counter: fork.earliest });
+                let version =
+                    Version { dot, past, beside: BTreeSet::new(), stamp, author, value: None };
                 let kind = Kind::Update { origin: fork.origin(dot), update };
                 saved.push(SavedWrite { key: key.clone(), version, kind });
             }
@@ -149,9 +155,10 @@ fn implied_events(
                 change,
             });
         };
-        let share = counter.of(me);
+        let (share, deleted) =
+            (counter.of(me), counter.cleared.get(&me).copied().unwrap_or_default());
         let before = baseline
-            .map(|it| (it.taken, it.share(key)))
+            .map(|it| (it.taken, it.share(key).joined(deleted)))
             .filter(|(taken, sum)| *taken >= fork.latest || *sum == share);
         let after = before.is_none_or(|(_, sum)| sum != share).then_some((durable.taken, share));
         for (counter, sum) in before.into_iter().chain(after).filter(|_| share != Sum::default()) {

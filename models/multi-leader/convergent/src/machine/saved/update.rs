@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::{Cell, Change, Element, Event, Stamp, Sum, Text};
-use holdfast_contract::vocabulary::{Dot, Edit, Key, Operation, Place, ReplicaId, Value};
+use crate::{Cell, Change, Element, Event, Stamp, Sum, Text, Version};
+use holdfast_contract::vocabulary::{Dot, Edit, Key, Operation, Place, Value};
 use serde::{Deserialize, Serialize};
 
 use super::baseline::Baseline;
@@ -69,6 +69,10 @@ impl Update {
                     let erased = cell.text.elements().find(|it| it.name == *stamp);
                     erased.map(|it| Self::Erase(name(it)))
                 }
+                Change::Clear { .. } => {
+                    updates.retain(|(_, it)| !matches!(it, Self::Add(_) | Self::Reach(_)));
+                    None
+                }
                 Change::Write(_) | Change::Replace { .. } | Change::Give { .. } => None,
             };
             updates.extend(update.map(|update| (event, update)));
@@ -92,12 +96,13 @@ impl Update {
         Some(self)
     }
 
-    /// The operation that has its effect on a `cell` of replica `me`, unless nothing is left to do.
-    pub(super) fn operation(&self, key: Key, cell: &Cell, me: ReplicaId) -> Option<Operation> {
+    /// The operation that has its effect on `cell`, unless nothing is left to do. `made` has the
+    /// update's id and past.
+    pub(super) fn operation(&self, key: Key, cell: &Cell, made: &Version) -> Option<Operation> {
         let edit = match self {
             Self::Add(amount) => return Some(Operation::Add { key, amount: *amount }),
             Self::Reach(sum) => {
-                let own = cell.counter.of(me);
+                let own = cell.counter.of(made.dot.replica);
                 let (plus, minus) =
                     (sum.plus.saturating_sub(own.plus), sum.minus.saturating_sub(own.minus));
                 let amount = i64::try_from(Sum { plus, minus }.total()).ok()?;
@@ -106,8 +111,11 @@ impl Update {
             Self::Include(element) => Edit::Include(element.clone()),
             // An addition that the removal has not seen wins.
             Self::Exclude(element, seen) => {
-                let has_seen_all =
-                    cell.set.additions_of(element).iter().all(|it| seen.contains(it));
+                let has_seen_all = cell
+                    .set
+                    .additions_of(element)
+                    .iter()
+                    .all(|it| seen.contains(it) || made.past.contains(*it));
                 has_seen_all.then(|| Edit::Exclude(element.clone()))?
             }
             Self::Insert { anchor, offset, element } => {

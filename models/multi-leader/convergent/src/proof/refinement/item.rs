@@ -6,7 +6,7 @@ use std::fmt;
 
 use holdfast_contract::vocabulary::{Dot, Edit, Key, Operation, ReplicaId, Request, Value};
 
-use crate::{Between, Cell, Change, Event, Kind, RegisterRule, Stamp, Sum, Version};
+use crate::{Between, Cell, Change, Convergent, Event, Kind, RegisterRule, Stamp, Sum, Version};
 
 /// An item with all its content, so that a replica cannot change one unnoticed.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -45,7 +45,9 @@ impl<'a> Item<'a> {
         };
         let content = match &event.change {
             Change::Write(value) => version(value, BTreeSet::new()),
-            Change::Replace { value, beside } => version(value, beside.clone()),
+            Change::Replace { value, beside } | Change::Clear { value, beside, .. } => {
+                version(value, beside.clone())
+            }
             Change::Include(element) => Content::Member(dot, element),
             Change::Insert { between, element } => {
                 Content::Character(dot, element, stamp, *between)
@@ -120,8 +122,30 @@ impl<'a> Item<'a> {
 
     /// Whether `request` asks to take it away. The place of a character is not compared: `event`
     /// says which one it is.
-    pub(super) fn is_meant_by(&self, request: &Request, event: &Event) -> bool {
+    pub(super) fn is_meant_by(
+        &self,
+        request: &Request,
+        event: &Event,
+        policy: &Convergent,
+    ) -> bool {
         let is_meant = match (&self.content, &request.operation) {
+            (_, Operation::Write { .. } | Operation::Delete { .. })
+                if matches!(event.change, Change::Clear { .. }) =>
+            {
+                let seen = request
+                    .terms
+                    .context
+                    .as_ref()
+                    .filter(|_| policy.register == RegisterRule::KeepAll);
+                // Whether an empty context counts, or any for a set, depends on the other items.
+                let is_in_set = matches!(self.content, Content::Member(..));
+                let origin = self.origin();
+                let is_spared = matches!(&event.change, Change::Clear { beside, .. }
+                    if beside.contains(&origin));
+                seen.is_none_or(|it| {
+                    it.contains(origin) || (it.is_empty() || is_in_set) && !is_spared
+                })
+            }
             (Content::Version(old), Operation::Write { .. } | Operation::Delete { .. }) => {
                 request.terms.context.as_ref().is_none_or(|seen| seen.contains(old.dot))
             }
@@ -129,19 +153,31 @@ impl<'a> Item<'a> {
             (Content::Member(_, it), Operation::Edit { edit: Edit::Exclude(asked), .. }) => {
                 *it == asked
             }
+            (Content::Member(_, it), Operation::Edit { edit: Edit::Include(asked), .. }) => {
+                *it == asked && policy.replaces_additions()
+            }
             (Content::Character(_, _, name, _), _) => event.change == Change::Erase(*name),
             _ => false,
         };
         is_meant && request.operation.key() == Some(self.key)
     }
 
-    /// Whether it is a sibling that `event` writes over, or a character that it erases.
-    pub(super) fn is_replaced_by(&self, event: &Event, rule: RegisterRule) -> bool {
+    /// Whether it is a sibling that `event` writes over, or an element that it erases or adds
+    /// again.
+    pub(super) fn is_replaced_by(&self, event: &Event, policy: &Convergent) -> bool {
+        let rule = policy.register;
         let is_meant = match (&self.content, &event.change) {
             (Content::Version(_), Change::Write(_)) => rule == RegisterRule::KeepAll,
-            (Content::Version(old), Change::Replace { beside, .. }) => {
-                rule == RegisterRule::KeepAll && !beside.contains(&old.dot)
+            (Content::Member(..) | Content::Character(..), Change::Clear { beside, .. }) => {
+                !beside.contains(&self.origin())
             }
+            (Content::Member(_, old), Change::Include(new)) => {
+                *old == new && policy.replaces_additions()
+            }
+            (
+                Content::Version(old),
+                Change::Replace { beside, .. } | Change::Clear { beside, .. },
+            ) => rule == RegisterRule::KeepAll && !beside.contains(&old.dot),
             (Content::Character(_, _, name, _), Change::Erase(erased)) => name == erased,
             _ => false,
         };

@@ -20,7 +20,6 @@ use holdfast_contract::vocabulary::{Author, Dot, Edit, Key, Operation, Outcome, 
 use holdfast_prove::refinement::{Refinement, Side, Thing};
 
 use super::CONVERGENCE;
-use crate::machine::gossip::RELAY;
 use crate::{
     Answered, Cell, Change, Convergent, Delivery, Durable, Event, Kind, Message, RegisterRule,
 };
@@ -37,7 +36,7 @@ impl Convergent {
         let empty = Durable::default();
         let was = step.before.disk.synced.as_deref().unwrap_or(&empty);
         let is = step.after.disk.synced.as_deref().ok_or("its disk has lost synced data")?;
-        if let Some((_, Message::Recover { nonce: RELAY, told: Some(told) })) = step.message() {
+        if let Some((_, Message::Relay(told))) = step.message() {
             // In a ring or a star, a replica that has restarted may relay its state. The theorem
             // has no action for that.
             return merge::is_right(step.protocol, [&was.told(), told], &is.cells);
@@ -62,8 +61,10 @@ fn events_in(message: &Message) -> &[Event] {
         Message::Have(_)
         | Message::State(_)
         | Message::Want(_)
-        | Message::Recover { .. }
-        | Message::Recovered { .. } => &[],
+        | Message::Recovery(_)
+        | Message::Relay(_)
+        | Message::Inspect
+        | Message::Inspected(_) => &[],
     }
 }
 
@@ -192,11 +193,11 @@ impl<'a> Step<'a> {
             (
                 Operation::Write { value: asked, .. }
                 | Operation::CompareAndSet { value: asked, .. },
-                Change::Write(value) | Change::Replace { value, .. },
+                Change::Write(value) | Change::Replace { value, .. } | Change::Clear { value, .. },
             ) => value.as_ref() == Some(asked),
             (
                 Operation::Delete { .. } | Operation::Take { .. },
-                Change::Write(value) | Change::Replace { value, .. },
+                Change::Write(value) | Change::Replace { value, .. } | Change::Clear { value, .. },
             ) => value.is_none(),
             (Operation::Add { key, amount }, Change::Bring(sum)) => {
                 sum.total() == self.was.cells.get(key).map_or(0, own) + i128::from(*amount)
@@ -238,10 +239,11 @@ impl<'a> Step<'a> {
         Ok(())
     }
 
-    /// The total of a counter is not compared, nor is the order of a text.
+    /// The total of a counter is not compared, nor is the order of a text, or a key of several
+    /// types.
     fn read(&mut self, author: Author, request: &Request, key: &'a Key, outcome: &Outcome) {
         let kind = self.is.cells.get(key).and_then(Cell::kind).unwrap_or(Kind::Register);
-        if kind == Kind::Counter {
+        if kind == Kind::Counter || self.is.cells.get(key).is_some_and(Cell::is_mixed) {
             return;
         }
         let reply = self.things.read(author, outcome, key, kind);

@@ -118,7 +118,9 @@ impl<'a> Things<'a> {
     /// Says which of the items so far `request` asks to take away by `event`.
     pub(super) fn fix_meant(&mut self, request: &Request, event: &Event) {
         let reply = self.reply(event.author, &event.outcome);
-        for (_, item) in self.items.iter().filter(|(item, _)| item.is_meant_by(request, event)) {
+        for (_, item) in
+            self.items.iter().filter(|(item, _)| item.is_meant_by(request, event, self.policy))
+        {
             self.account.show(Side::Before, "means", &[reply, *item]);
         }
     }
@@ -164,8 +166,8 @@ impl<'a> Things<'a> {
     fn fix_update(&mut self, event: &'a Event) {
         let (update, rule) = (self.update(event), self.policy.register);
         let is_write = matches!(event.change, Change::Write(_) | Change::Replace { .. });
-        let may_replace =
-            matches!(event.change, Change::Erase(_)) || is_write && rule == RegisterRule::KeepAll;
+        let may_replace = matches!(event.change, Change::Erase(_) | Change::Clear { .. })
+            || is_write && rule == RegisterRule::KeepAll;
         if may_replace || self.policy.delivery == Delivery::Causal {
             self.fix("waits", &[update]);
         }
@@ -175,7 +177,8 @@ impl<'a> Things<'a> {
             self.names.iter().filter(|(dot, _)| dot.counter > 0 && event.past.contains(**dot));
         past.for_each(|(_, name)| fix("past", *name));
         removed_by(event).iter().for_each(|dot| fix("removes", self.names[dot]));
-        let replaced = self.items.iter().filter(|(item, _)| item.is_replaced_by(event, rule));
+        let replaced =
+            self.items.iter().filter(|(item, _)| item.is_replaced_by(event, self.policy));
         replaced.for_each(|(_, item)| fix("replaces", *item));
         if let Some(item) = Item::of(event) {
             fix(if item.slot(rule).is_some() { "writes" } else { "adds" }, self.items[&item]);

@@ -1,22 +1,28 @@
 //! Postconditions of the steps in which a replica exchanges complete states with its peers, or
 //! takes part in a recovery.
 
+use holdfast_cluster::recovery::Standing;
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_contract::recovery::RecoveryMessage;
+use holdfast_contract::vocabulary::ReplicaId;
 
 use super::{Postconditions, Verdict};
-use crate::machine::generation::Generation;
 use crate::proof::refinement::merge;
-use crate::{Convergent, Durable, Message, Recovery, Replica, Timer, Told};
+use crate::{Convergent, Durable, Message, Replica, Timer, Told};
+
+/// How far `replica` is with its recovery.
+const fn standing(replica: &Replica) -> Standing {
+    let Durable { doubt, generations, .. } = replica.durable;
+    Standing { doubt, generations, recovery: replica.recovery }
+}
 
 /// A recovering replica asks the peers that have not answered in the current round.
 pub(super) fn asks(step: &Handled<'_, Convergent>, is: &Replica) -> Verdict {
-    let Some(nonce) = is.durable.doubt else { return Ok(()) };
-    let question =
-        Message::Recover { nonce, told: is.recovery.is_sharing.then(|| is.durable.told()) };
+    let Some(question) = standing(is).question(is.durable.told()) else { return Ok(()) };
+    let silent = step.others().difference(is.recovery.answered);
     demand(
-        step.tells(step.others().difference(is.recovery.answered).iter(), &question),
+        step.tells(silent.iter(), &Message::Recovery(question)),
         "ask the replicas that have not answered yet",
     )
 }
@@ -27,9 +33,16 @@ impl Postconditions<'_> {
         let was = if self.discards() { Durable::default().told() } else { self.was.durable.told() };
         let is = &self.is.durable;
         let Some(told) = told else {
-            let is_kept = Told { removed: is.removed.clone(), ..was } == is.told()
-                && self.was.durable.tombstones() == is.tombstones();
-            return demand(is_kept, "keep its state");
+            // The end of a round changes these, and `recovers` checks that.
+            let mut now = Told { generations: was.generations, ..is.told() };
+            if self.was.recovery.round != self.is.recovery.round {
+                now.incarnations
+                    .retain(|it| was.incarnations.contains(it) || it.replica != self.step.me);
+                if was.seen != was.delivered {
+                    (now.delivered, now.seen) = (was.delivered.clone(), was.seen.clone());
+                }
+            }
+            return demand(now == was, "keep its state");
         };
         let mut delivered = was.delivered.clone();
         delivered.merge(&told.delivered);
@@ -37,7 +50,10 @@ impl Postconditions<'_> {
         let are_known = answered.all(|(client, last)| {
             is.answered.get(client).map(|it| it.request) >= Some(last.request)
         });
-        let is_counted = is.delivered == delivered && is.time == was.time.max(told.time);
+        let is_counted = is.delivered == delivered
+            && is.time == was.time.max(told.time)
+            && told.incarnations.is_subset(&is.incarnations)
+            && told.generations.current <= is.generations.current;
         let are_remembered = told.removed.iter().all(|(addition, _)| {
             is.removed.get(addition).is_some()
                 || self.policy.set == crate::SetRule::Context && delivered.contains(*addition)
@@ -63,91 +79,50 @@ impl Postconditions<'_> {
         self.merges(Some(told))
     }
 
-    pub(super) fn helps(&self, from: ReplicaId, nonce: u64, told: Option<&Told>) -> Verdict {
+    pub(super) fn helps(&self, from: ReplicaId, message: &RecoveryMessage<Told>) -> Verdict {
         let Self { step, was, is, .. } = *self;
         let is_disregarded = !is.known.contains_key(&from) && is.waiting.is_empty();
-        demand(is_disregarded || nonce == 0, "discard what a recovering replica reported earlier")?;
-        let answer = |told| Some(Message::Recovered { nonce, told });
-        let right = match told {
-            None if was.is_announcing() => {
-                answer(Some(was.durable.generation_only())).filter(|_| nonce != 0)
-            }
-            None => answer(Some(was.durable.told())),
-            Some(_) if was.is_announcing() || nonce == 0 => None,
-            Some(told) => {
-                let origins = [from].into_iter().chain(is.durable.doubt.map(|_| step.me));
-                let mut lacking = origins.map(|it| told.delivered.next(it));
-                answer(
-                    lacking.any(|it| is.durable.delivered.contains(it)).then(|| is.durable.told()),
-                )
-            }
+        let is_question = message.answers().is_none();
+        demand(
+            is_disregarded || !is_question,
+            "discard what a recovering replica reported earlier",
+        )?;
+        let is_lacking = |told: &Told| {
+            let mut origins = [from].into_iter().chain(is.durable.doubt.map(|_| step.me));
+            origins.any(|it| is.durable.delivered.contains(told.delivered.next(it)))
         };
-        let answers = step.sent_to(from).filter(|it| matches!(it, Message::Recovered { .. }));
+        let states = [was, is].map(|it| it.durable.told());
+        let right = standing(was).answer(message, states, is_lacking).map(Message::Recovery);
+        let answers = step
+            .sent_to(from)
+            .filter(|it| matches!(it, Message::Recovery(it) if it.answers().is_some()));
         demand(answers.eq(&right), "send its state if and only if it was requested")?;
-        self.merges(told.filter(|_| !was.is_announcing()))
+        self.merges(standing(was).merged(message))
+    }
+
+    /// The message of a recovery that the step handles, and its sender.
+    fn heard(&self) -> Option<(ReplicaId, &RecoveryMessage<Told>)> {
+        let (from, Message::Recovery(message)) = self.step.message()? else { return None };
+        Some((from, message))
     }
 
     /// Whether an answer in the first round shows that its disk is from an earlier generation.
     pub(super) fn discards(&self) -> bool {
-        let Some((_, Message::Recovered { nonce, told: Some(told) })) = self.step.message() else {
-            return false;
-        };
-        let (was, generation) = (self.was, |of| Generation::Current.of(of));
-        was.is_announcing()
-            && was.durable.doubt == Some(*nonce)
-            && generation(&told.removed) > generation(&was.durable.removed)
-            && !self.is_put_off()
-    }
-
-    /// Whether an answer shows a later generation, but none of its data.
-    pub(super) fn is_put_off(&self) -> bool {
-        let Some((_, Message::Recovered { told: Some(told), .. })) = self.step.message() else {
-            return false;
-        };
-        let known = Generation::Current.of(&self.was.durable.removed);
-        Generation::Current.of(&told.removed) > known.max(Generation::Proposed.of(&told.removed))
+        self.heard()
+            .is_some_and(|(_, it)| standing(self.was).is_outdated_by(it, |it| it.generations))
     }
 
     /// Each round counts its own answers, and ends with those of all others.
     pub(super) fn recovers(&self) -> Verdict {
         let Self { step, was, is, .. } = *self;
-        let Some(nonce) = was.durable.doubt else { return Ok(()) };
-        let (mut doubt, mut right) = (Some(nonce), was.recovery);
-        let mut starts_again = false;
-        match step.message() {
-            Some((from, Message::Recovered { nonce: of, told }))
-                if *of == nonce && right.is_sharing == told.is_none() && !self.is_put_off() =>
-            {
-                let earlier = if self.discards() { ReplicaSet::EMPTY } else { right.answered };
-                right.answered = earlier.with(from);
-            }
-            Some((_, Message::Recover { nonce: 1.., told: None })) => {
-                starts_again = right.is_sharing
-            }
-            Some(_) | None => {}
-        }
-        let is_over = step.others().is_subset(right.answered);
-        if starts_again || is_over && !right.is_sharing {
-            let proposed = Generation::Proposed.of(&is.durable.removed);
-            demand(
-                self.discards() || proposed > Generation::Proposed.of(&was.durable.removed),
-                "propose a new generation",
-            )?;
-            (doubt, right) = (Some(proposed), Recovery { is_sharing: true, ..Recovery::default() });
-        } else if is_over && right.answered.contains(step.me) {
-            (doubt, right) = (None, Recovery::default());
-            let continues = is.durable.taken == is.durable.delivered.counter(step.me);
-            demand(continues, "give its next update the id that follows its last one")?;
-        } else if is_over {
-            let generation = Generation::Current.of(&is.durable.removed);
-            demand(generation >= nonce, "begin the generation that all have acknowledged")?;
-            (doubt, right.answered) = (Some(nonce + 1), ReplicaSet::EMPTY.with(step.me));
-        }
-        demand(
-            (is.durable.doubt, is.recovery) == (doubt, right),
-            "wait for all other replicas in each round of its recovery",
-        )?;
+        let (before, after) = (standing(was), standing(is));
+        let begins_a_round =
+            before.leads_to(after, step.others(), self.heard(), self.discards())?;
+        let continues = is.durable.taken == is.durable.seen.latest(step.me)
+            && is.durable.taken == is.durable.delivered.counter(step.me);
+        let has_ended = was.durable.doubt.is_some() && is.durable.doubt.is_none();
+        demand(continues || !has_ended, "give its next update the id that follows its last one")?;
         let repeats = matches!(step.input, Some(Input::Timeout(Timer::Gossip)));
-        if is_over || starts_again || repeats { asks(step, is) } else { Ok(()) }
+        if begins_a_round || repeats { asks(step, is) } else { Ok(()) }
     }
 }

@@ -9,6 +9,7 @@ mod serving;
 
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;
+use holdfast_contract::recovery::RecoveryMessage;
 
 use crate::{Convergent, Message, Replica, Timer};
 
@@ -45,12 +46,17 @@ pub(super) fn are_done(step: &Handled<'_, Convergent>) -> Verdict {
     match step.input {
         Some(Input::Timeout(Timer::Gossip))
         | Some(Input::Message {
-            message: Message::Events(_) | Message::Have(_) | Message::State(_),
+            message:
+                Message::Events(_)
+                | Message::Have(_)
+                | Message::State(_)
+                | Message::Relay(_)
+                | Message::Inspect,
             ..
         }) if was.is_announcing() => {
             let mut sent = step.sent.iter();
             let only_announces =
-                sent.all(|(_, it)| matches!(it, Message::Recover { told: None, .. }));
+                sent.all(|(_, it)| matches!(it, Message::Recovery(RecoveryMessage::Announce(_))));
             demand(was == is && only_announces, "exchange no data before it has checked its disk")
         }
         Some(Input::Request { from, request }) => postconditions.serves(*from, request),
@@ -59,11 +65,13 @@ pub(super) fn are_done(step: &Handled<'_, Convergent>) -> Verdict {
             Message::Have(theirs) => postconditions.repeats(*from, theirs),
             Message::Want(want) => postconditions.gives(*from, want),
             Message::State(told) => postconditions.takes_state(*from, told),
-            Message::Recover { nonce, told } => postconditions.helps(*from, *nonce, told.as_ref()),
-            Message::Recovered { nonce, told } => {
-                let counts = was.durable.doubt == Some(*nonce) && !postconditions.is_put_off();
-                postconditions.merges(told.as_ref().filter(|_| counts))
+            Message::Recovery(message) => postconditions.helps(*from, message),
+            Message::Relay(told) => postconditions.merges(Some(told)),
+            Message::Inspect => {
+                let shows = step.tells([*from], &Message::Inspected(was.durable.told()));
+                demand(was == is && shows, "show its state")
             }
+            Message::Inspected(_) => demand(was == is, "leave an inspected state to its node"),
         },
         Some(Input::Timeout(Timer::Gossip)) => postconditions.gossips(),
         None => Ok(()),

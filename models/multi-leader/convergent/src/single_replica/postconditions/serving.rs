@@ -1,14 +1,13 @@
 //! Postconditions of the steps in which a replica handles a client's request, or a request for
 //! escrow quota (permission to decrement a counter).
 
-use crate::machine::reuse::is_marker;
 use holdfast_cluster::demand;
 use holdfast_contract::vocabulary::{
     ClientId, Context, Dot, Edit, Key, Operation, Outcome, Refusal, ReplicaId, Request,
 };
 
 use super::{Postconditions, Verdict};
-use crate::{Cell, Kind, Limit, Message, Propagation, Replica, Want};
+use crate::{Cell, Incarnation, Kind, Limit, Message, Propagation, Replica, Sum, Want};
 
 fn cell(replica: &Replica, key: &Key) -> Cell {
     replica.durable.cells.get(key).cloned().unwrap_or_default()
@@ -66,11 +65,9 @@ impl Postconditions<'_> {
     /// Whether a client's context has an update that is not `held`, or an id that has been reused
     /// since a recovery which the context does not show.
     fn is_ahead(&self, known: &Context, held: &Context) -> bool {
-        for (marker, first) in self.was.durable.removed.iter().filter(|(it, _)| is_marker(**it)) {
-            let mut reused = first.counter..=held.latest(first.replica);
-            if !known.contains(*marker)
-                && reused.any(|counter| known.contains(Dot { counter, ..*first }))
-            {
+        for &Incarnation { replica, generation, first } in &self.was.durable.incarnations {
+            let has = |counter| known.contains(Dot { replica, counter });
+            if !has((1 << 47) + generation) && (first..=held.latest(replica)).any(has) {
                 return true;
             }
         }
@@ -80,14 +77,12 @@ impl Postconditions<'_> {
     /// What `request` gives on `cell`.
     fn outcome(&self, request: &Request, cell: &Cell) -> Outcome {
         let (durable, known) = (&self.was.durable, request.terms.context.as_ref());
-        let total = i64::try_from(
-            cell.counter
-                .sums
-                .values()
-                .map(|it| i128::from(it.plus) - i128::from(it.minus))
-                .sum::<i128>(),
-        );
+        let net = |it: &Sum| i128::from(it.plus) - i128::from(it.minus);
+        let [all, deleted] = [&cell.counter.sums, &cell.counter.cleared]
+            .map(|it| it.values().map(net).sum::<i128>());
+        let total = i64::try_from(all - deleted);
         let shown = match known {
+            Some(_) if cell.is_mixed() => cell.shown_whole(self.policy, &durable.delivered).0,
             _ if cell.kind() == Some(Kind::Counter) && total.is_ok() => {
                 Outcome::Found(total.ok().map(Into::into))
             }
@@ -132,8 +127,24 @@ impl Postconditions<'_> {
                     ),
                 ),
             },
+            Operation::Write { .. } | Operation::Delete { .. } if self.may_clear(request, cell) => {
+                Outcome::Done
+            }
             _ => as_kind(Kind::Register, Outcome::Done),
         }
+    }
+
+    /// Whether the write or deletion in `request` may remove data of other types from `cell`.
+    fn may_clear(&self, request: &Request, cell: &Cell) -> bool {
+        let deletes = matches!(request.operation, Operation::Delete { .. });
+        let has_quotas = self.policy.limit == Limit::Escrow && cell.kind() == Some(Kind::Counter);
+        let has_changed_type = request.terms.context.as_ref().is_some_and(|known| {
+            self.policy.register == crate::RegisterRule::KeepAll
+                && matches!(cell.kind(), Some(Kind::Counter | Kind::Set))
+                && !known.is_empty()
+                && cell.register.versions().iter().any(|it| !known.contains(it.dot))
+        });
+        cell.is_mixed() || deletes && !has_quotas && !has_changed_type
     }
 
     fn added(&self, cell: &Cell, amount: i64) -> Outcome {

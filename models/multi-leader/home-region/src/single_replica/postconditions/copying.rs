@@ -1,22 +1,28 @@
 //! Postconditions of the steps in which a region deals with other regions: log replication, relays
 //! and recovery.
 
+use holdfast_cluster::recovery::Standing;
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_contract::recovery::RecoveryMessage;
+use holdfast_contract::vocabulary::ReplicaId;
 
 use super::{Postconditions, Verdict};
-use crate::machine::generation::Generation;
 use crate::single_replica::knowledge::{join, of_entry};
-use crate::{Durable, HomeRegion, Message, RELAY, ReadRule, Recovery, Replica, Timer, Told};
+use crate::{Durable, HomeRegion, Message, ReadRule, Replica, Timer, Told};
+
+/// How far `replica` is with its recovery.
+const fn standing(replica: &Replica) -> Standing {
+    let Durable { doubt, generations, .. } = replica.durable;
+    Standing { doubt, generations, recovery: replica.recovery }
+}
 
 /// A recovering region asks the peers that have not answered in the current round.
 pub(super) fn asks(step: &Handled<'_, HomeRegion>, is: &Replica) -> Verdict {
-    let Some(nonce) = is.durable.doubt else { return Ok(()) };
-    let question =
-        Message::Recover { nonce, told: is.recovery.is_sharing.then(|| is.durable.told()) };
+    let Some(question) = standing(is).question(is.durable.told()) else { return Ok(()) };
+    let silent = step.others().difference(is.recovery.answered);
     demand(
-        step.tells(step.others().difference(is.recovery.answered).iter(), &question),
+        step.tells(silent.iter(), &Message::Recovery(question)),
         "ask the regions that have not answered yet",
     )
 }
@@ -27,23 +33,18 @@ impl Postconditions<'_> {
         let Self { step, was, is, .. } = *self;
         let mut known =
             if self.discards() { Durable::default().told() } else { was.durable.told() };
-        // `recovers` checks the generations that it begins itself.
-        if was.durable.doubt != is.durable.doubt {
-            for it in [Generation::Current, Generation::Proposed] {
-                let number = it.of(&is.durable.answered);
-                if number > 0 {
-                    it.raise(&mut known.answered, number);
-                }
-            }
+        if matches!(step.input, Some(Input::Timeout(Timer::Gossip))) {
+            known.time = known.time.max(was.awaited);
         }
         for (_, entry) in is.durable.entries.after(Some(&was.durable.applied(step.me))) {
             join(&mut known, &of_entry(step.me, entry));
         }
         let closed =
             |region, time| Told { closed: [(region, time)].into(), ..Durable::default().told() };
+        let mut merged = None;
         match step.message() {
-            Some((_, Message::Entries(_) | Message::Have { .. } | Message::Recover { .. }))
-                if was.is_announcing() => {}
+            Some((_, Message::Recovery(message))) => merged = standing(was).merged(message),
+            Some(_) if was.is_announcing() => {}
             Some((from, Message::Entries(entries))) => {
                 for entry in entries {
                     if entry.number == known.applied.get(&from).map_or(1, |last| last + 1) {
@@ -51,27 +52,21 @@ impl Postconditions<'_> {
                     }
                 }
             }
-            Some((from, &Message::Have { made, time, .. }))
-                if was.durable.applied(from) >= made =>
-            {
-                join(&mut known, &closed(from, time))
+            Some((from, &Message::Have { made, time, .. })) => {
+                known.time = known.time.max(time);
+                if was.durable.applied(from) >= made {
+                    join(&mut known, &closed(from, time));
+                }
             }
-            Some((_, Message::Recovered { nonce, .. }))
-                if was.durable.doubt != Some(*nonce) || self.is_put_off() => {}
-            Some((
-                _,
-                Message::Recover { told: Some(told), .. }
-                | Message::Recovered { told: Some(told), .. },
-            )) => {
-                known.closed.entry(step.me).or_insert(known.time);
-                join(&mut known, told);
-                known.time = known.time.max(told.closed.get(&step.me).copied().unwrap_or(0));
-            }
+            Some((_, Message::Relay(told))) => merged = Some(told),
             Some(_) | None => {}
         }
-        let proposed = Generation::Proposed.of(&is.durable.answered);
-        if was.durable.doubt != is.durable.doubt && is.durable.doubt == Some(proposed) {
-            known.time = known.time.max(128 * proposed);
+        if merged.is_some() || was.recovery.round != is.recovery.round {
+            known.closed.entry(step.me).or_insert(known.time);
+        }
+        if let Some(told) = merged {
+            join(&mut known, told);
+            known.time = known.time.max(told.closed.get(&step.me).copied().unwrap_or(0));
         }
         if is.durable.doubt.is_none() || self.policy.read != ReadRule::Snapshot {
             known.closed.remove(&step.me);
@@ -154,30 +149,33 @@ impl Postconditions<'_> {
     }
 
     pub(super) fn asks_for_relay(&self, silent: ReplicaId) -> Verdict {
-        let told = Told {
-            applied: [(silent, self.was.durable.applied(silent))].into(),
-            ..Durable::default().told()
-        };
-        let asks = self.step.tells(
-            self.step.others().without(silent).iter(),
-            &Message::Recovered { nonce: RELAY, told: Some(told) },
-        );
+        let question = Message::AskRelay { silent, applied: self.was.durable.applied(silent) };
+        let asks = self.step.tells(self.step.others().without(silent).iter(), &question);
         demand(
             !self.policy.relays() || asks && self.step.armed.contains(&Timer::Silence(silent)),
             "ask other regions to relay the entries of a silent region",
         )
     }
 
-    /// It answers a recovery, and a question for a relay.
-    pub(super) fn helps(&self, from: ReplicaId, message: &Message) -> Verdict {
+    /// The state that it may send if its disk holds `durable`.
+    fn whole(&self, durable: &Durable) -> Told {
+        let mut told = durable.told();
+        told.closed.extend(durable.doubt.is_none().then_some((self.step.me, durable.time)));
+        told
+    }
+
+    pub(super) fn relays(&self, to: ReplicaId, silent: ReplicaId, applied: u64) -> Verdict {
+        let is = &self.is.durable;
+        let is_wanted = is.doubt.is_none() && applied < is.applied(silent);
+        let right = is_wanted.then(|| Message::Relay(self.whole(is)));
+        demand(self.step.sent_to(to).eq(&right), "relay its state if and only if it has more")
+    }
+
+    /// It answers a recovery.
+    pub(super) fn helps(&self, from: ReplicaId, message: &RecoveryMessage<Told>) -> Verdict {
         let is = &self.is.durable;
         let lacks = |told: &Told, region| {
             told.applied.get(&region).copied().unwrap_or(0) < is.applied(region)
-        };
-        let whole = |of: &Durable| {
-            let mut told = of.told();
-            told.closed.extend(of.doubt.is_none().then_some((self.step.me, of.time)));
-            told
         };
         let keeps_a_moved_key = |told: &Told| {
             let theirs = Durable { records: told.records.clone(), ..Durable::default() };
@@ -186,94 +184,40 @@ impl Postconditions<'_> {
                 old.home == from && (old.epoch, old.home) != (own.epoch, own.home)
             })
         };
-        let right = if let Message::Recover { nonce, told } = message {
-            let answer = |told| Some(Message::Recovered { nonce: *nonce, told });
-            match told {
-                None if self.was.is_announcing() => {
-                    answer(Some(self.was.durable.generation_only()))
-                }
-                None => answer(Some(whole(&self.was.durable))),
-                Some(_) if self.was.is_announcing() || *nonce == RELAY => None,
-                Some(told) => {
-                    let is_wanted = lacks(told, from)
-                        || is.doubt.is_some() && lacks(told, self.step.me)
-                        || is.closed.get(&from).is_some_and(|closed| told.time < *closed)
-                        || keeps_a_moved_key(told);
-                    answer(is_wanted.then(|| whole(is)))
-                }
-            }
-        } else if let Message::Recovered { nonce: RELAY, told: Some(told) } = message {
-            let is_wanted =
-                is.doubt.is_none() && told.applied.keys().any(|region| lacks(told, *region));
-            is_wanted.then(|| Message::Recover { nonce: RELAY, told: Some(whole(is)) })
-        } else {
-            return Ok(());
+        let is_lacking = |told: &Told| {
+            lacks(told, from)
+                || is.doubt.is_some() && lacks(told, self.step.me)
+                || is.closed.get(&from).is_some_and(|closed| told.time < *closed)
+                || keeps_a_moved_key(told)
         };
-        let answers = self.step.sent_to(from).filter(|it| {
-            matches!(it, Message::Recover { nonce: RELAY, .. } | Message::Recovered { .. })
-        });
+        let states = [&self.was.durable, is].map(|it| self.whole(it));
+        let right = standing(self.was).answer(message, states, is_lacking).map(Message::Recovery);
+        let answers = self
+            .step
+            .sent_to(from)
+            .filter(|it| matches!(it, Message::Recovery(it) if it.answers().is_some()));
         demand(answers.eq(&right), "send its state if and only if it was requested")
+    }
+
+    /// The message of a recovery that the step handles, and its sender.
+    fn heard(&self) -> Option<(ReplicaId, &RecoveryMessage<Told>)> {
+        let (from, Message::Recovery(message)) = self.step.message()? else { return None };
+        Some((from, message))
     }
 
     /// Whether an answer in the first round shows that its disk is from an earlier generation.
     pub(super) fn discards(&self) -> bool {
-        let Some((_, Message::Recovered { nonce, told: Some(told) })) = self.step.message() else {
-            return false;
-        };
-        let (was, generation) = (self.was, |of| Generation::Current.of(of));
-        was.is_announcing()
-            && was.durable.doubt == Some(*nonce)
-            && generation(&told.answered) > generation(&was.durable.answered)
-            && !self.is_put_off()
-    }
-
-    /// Whether an answer shows a later generation, but none of its data.
-    pub(super) fn is_put_off(&self) -> bool {
-        let Some((_, Message::Recovered { told: Some(told), .. })) = self.step.message() else {
-            return false;
-        };
-        let known = Generation::Current.of(&self.was.durable.answered);
-        Generation::Current.of(&told.answered) > known.max(Generation::Proposed.of(&told.answered))
+        self.heard()
+            .is_some_and(|(_, it)| standing(self.was).is_outdated_by(it, |it| it.generations))
     }
 
     /// Each round counts its own answers, and ends with those of all others.
     pub(super) fn recovers(&self) -> Verdict {
         let Self { step, was, is, .. } = *self;
-        let Some(nonce) = was.durable.doubt else { return Ok(()) };
-        let (mut doubt, mut right) = (Some(nonce), was.recovery);
-        let mut starts_again = false;
-        match step.message() {
-            Some((from, Message::Recovered { nonce: of, told }))
-                if *of == nonce && right.is_sharing == told.is_none() && !self.is_put_off() =>
-            {
-                let earlier = if self.discards() { ReplicaSet::EMPTY } else { right.answered };
-                right.answered = earlier.with(from);
-            }
-            Some((_, Message::Recover { nonce: 1.., told: None })) => {
-                starts_again = right.is_sharing
-            }
-            Some(_) | None => {}
-        }
-        let is_over = step.others().is_subset(right.answered);
-        if starts_again || is_over && !right.is_sharing {
-            let proposed = Generation::Proposed.of(&is.durable.answered);
-            demand(
-                self.discards() || proposed > Generation::Proposed.of(&was.durable.answered),
-                "propose a new generation",
-            )?;
-            (doubt, right) = (Some(proposed), Recovery { is_sharing: true, ..Recovery::default() });
-        } else if is_over && right.answered.contains(step.me) {
-            (doubt, right) = (None, Recovery::default());
-        } else if is_over {
-            let generation = Generation::Current.of(&is.durable.answered);
-            demand(generation >= nonce, "begin the generation that all have acknowledged")?;
-            (doubt, right.answered) = (Some(nonce + 1), ReplicaSet::EMPTY.with(step.me));
-        }
-        demand(
-            (is.durable.doubt, is.recovery) == (doubt, right),
-            "wait for all other regions in each round of its recovery",
-        )?;
+        let (before, after) = (standing(was), standing(is));
+        let begins_a_round =
+            before.leads_to(after, step.others(), self.heard(), self.discards())?;
         let repeats = matches!(step.input, Some(Input::Timeout(Timer::Gossip)));
-        if is_over || starts_again || repeats { asks(step, is) } else { Ok(()) }
+        if begins_a_round || repeats { asks(step, is) } else { Ok(()) }
     }
 }

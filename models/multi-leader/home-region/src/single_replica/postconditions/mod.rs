@@ -51,9 +51,9 @@ pub(super) fn are_done(step: &Handled<'_, HomeRegion>) -> Verdict {
             }
             Message::Entries(_) => postconditions.acknowledges(*from),
             Message::Have { applied, .. } => postconditions.repeats(*from, applied),
-            Message::Recover { .. } | Message::Recovered { .. } => {
-                postconditions.helps(*from, message)
-            }
+            Message::Recovery(ref message) => postconditions.helps(*from, message),
+            Message::AskRelay { silent, applied } => postconditions.relays(*from, silent, applied),
+            Message::Relay(_) => demand(step.sent.is_empty(), "leave a relay unanswered"),
         },
         Some(Input::Timeout(Timer::Gossip)) => demand(
             step.others().iter().all(|to| postconditions.says_how_far(to)),

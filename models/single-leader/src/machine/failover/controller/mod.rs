@@ -94,8 +94,13 @@ impl Voting for Appointment {
     fn on_suspect(&self, _: &mut Turn<'_>) {}
 
     /// Part of rule 2.5.
-    fn on_request_vote(&self, _: &mut Turn<'_>, _: ReplicaId, _: Epoch, _: LogMark) {
+    fn on_request_vote(&self, _: &mut Turn<'_>, _: ReplicaId, _: (Epoch, u64), _: LogMark) {
         // ignored: no replica is a candidate if leaders are appointed.
+    }
+
+    /// Part of rule 2.11.
+    fn on_newer_epoch(&self, _: &mut Turn<'_>, _: ReplicaId, _: Epoch) {
+        // ignored: only the controller announces epochs.
     }
 
     /// Part of rule 2.6.

@@ -55,6 +55,9 @@ impl Monitor {
             Message::Append { .. }
             | Message::Appended { .. }
             | Message::AppendedInDoubt { .. }
+            | Message::Remind { .. }
+            | Message::Readmit { .. }
+            | Message::NewerEpoch { .. }
             | Message::NotAppended { .. }
             | Message::Snapshot { .. }
             | Message::RequestVote { .. }

@@ -135,6 +135,9 @@ impl Controller {
             Message::Append { .. }
             | Message::Appended { .. }
             | Message::AppendedInDoubt { .. }
+            | Message::Remind { .. }
+            | Message::Readmit { .. }
+            | Message::NewerEpoch { .. }
             | Message::NotAppended { .. }
             | Message::Snapshot { .. }
             | Message::RequestVote { .. }

@@ -22,7 +22,7 @@ impl Voting for Promotion {
     /// - `election fenced`: the election timeout (rule 2.1) starts an election at once. The
     ///   candidate needs the vote of every member except the old leader. A voter that refuses
     ///   answers `Vote` with `granted = false`, and the candidate then becomes a follower. A voter
-    ///   also refuses a request of an earlier epoch, and names its own epoch.
+    ///   answers a request of an earlier epoch with `NewerEpoch`.
     /// - `election best-reachable`: a candidate wins unless a member refuses it. Elections work as
     ///   with `election fenced`, except that a voter only compares the logs, and records no vote.
     ///   The candidate asks in its current epoch, unless it is a member and that epoch belongs to a
@@ -58,11 +58,17 @@ impl Voting for Promotion {
     }
 
     /// Grants or refuses a vote. Part of rule 2.5.
-    fn on_request_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, last: LogMark) {
+    fn on_request_vote(
+        &self,
+        turn: &mut Turn<'_>,
+        from: ReplicaId,
+        (epoch, incarnation): (Epoch, u64),
+        last: LogMark,
+    ) {
         let current = turn.replica.durable.epoch;
         if epoch < current && turn.policy.sends_refusals() {
             // Silence would let the candidate win, or leave it far behind a restored peer's epoch.
-            return turn.send(from, Message::Vote { epoch: current, granted: false });
+            return turn.send(from, Message::NewerEpoch { epoch: current });
         }
         let may_answer = turn.may_vote() || abstains_in_recovery(turn);
         if has_left(turn, from, last) || !may_answer || !turn.observe_epoch(epoch) {
@@ -72,14 +78,13 @@ impl Voting for Promotion {
         }
         let granted = grant_vote(turn, from, last);
         if granted || turn.policy.sends_refusals() {
-            turn.send(from, Message::Vote { epoch, granted });
+            turn.send(from, Message::Vote { epoch, granted, incarnation });
         }
     }
 
     /// Counts a vote. A single refusal ends the candidacy. Part of rule 2.6.
     fn on_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, granted: bool) {
-        let needs_epoch = peers(turn).contains(from) && turn.awaits_answers();
-        if !granted && !needs_epoch || !turn.observe_epoch(epoch) {
+        if !turn.observe_epoch(epoch) {
             return;
         }
         let Role::Candidate(candidate) = &mut turn.replica.role else { return };
@@ -88,6 +93,13 @@ impl Voting for Promotion {
             count_votes(turn);
         } else {
             turn.become_follower();
+        }
+    }
+
+    /// Part of rule 2.11.
+    fn on_newer_epoch(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch) {
+        if peers(turn).contains(from) && turn.awaits_answers() {
+            turn.observe_epoch(epoch);
         }
     }
 
@@ -116,8 +128,9 @@ fn start_election(turn: &mut Turn<'_>, electorate: ReplicaSet) {
     turn.replica.role = Role::Candidate(Candidate { electorate, granted });
     let epoch = turn.replica.durable.epoch;
     let last = turn.replica.durable.log.last_mark();
+    let incarnation = turn.replica.durable.incarnation;
     for voter in electorate.without(turn.me).iter() {
-        turn.send(voter, Message::RequestVote { epoch, last });
+        turn.send(voter, Message::RequestVote { epoch, last, incarnation });
     }
     turn.effects.arm.push(Timer::Suspect);
     if turn.policy.election == Election::BestReachable {

@@ -96,6 +96,9 @@ impl Message {
             | Self::NotAppended { .. }
             | Self::RequestVote { .. }
             | Self::Vote { .. }
+            | Self::NewerEpoch { .. }
+            | Self::Remind { .. }
+            | Self::Readmit { .. }
             | Self::PreVote { .. }
             | Self::PreVoted { .. }
             | Self::TakeOver { .. }

@@ -8,6 +8,7 @@
 mod election;
 mod epochs;
 mod impostors;
+mod lost_epochs;
 
 use super::Failover;
 use crate::machine::turn::{Leading, Turn};
@@ -50,7 +51,10 @@ impl Failover for Promotion {
 
     fn admit(&self, turn: &mut Turn<'_>, from: ReplicaId, message: &Message) -> bool {
         match message.leadership() {
-            Some((epoch, _)) if impostors::is_impostor(turn, from, message) => {
+            Some((epoch, _))
+                if impostors::is_impostor(turn, from, message)
+                    || lost_epochs::is_from_a_lost_disk(turn, from, message) =>
+            {
                 impostors::on_impostor(turn, from, epoch);
                 false
             }
@@ -86,6 +90,21 @@ impl Failover for Promotion {
     fn may_change(&self, turn: &Leading<'_>, change: &Operation) -> bool {
         let is_informed = |id| turn.leader.matched(id) >= turn.replica.last_change();
         *change != Operation::RemoveReplica(turn.me) || turn.others().iter().any(is_informed)
+    }
+
+    /// Whether `member` has followed this leader, as a member that has removed it would not.
+    ///
+    /// # Other settings
+    /// - `election anyone`, `election best-reachable`, `election fenced`: a replica may promote
+    ///   itself because it has missed its own removal. If it then removed the remaining members,
+    ///   there would be two clusters. So a leader refuses to remove another member with
+    ///   `Unavailable` (step 4 of rule 5.3) until that member's `matched` reaches `epoch_start`,
+    ///   unless the removal is forced. This is not needed with `ack all`, nor with
+    ///   `election fenced` if a leader never commits alone.
+    fn may_remove(&self, turn: &Leading<'_>, member: ReplicaId) -> bool {
+        !turn.policy.may_split()
+            || !turn.others().contains(member)
+            || turn.leader.matched(member) >= turn.leader.epoch_start
     }
 
     /// Whether `joiner` can no longer take over without an acknowledged write.

@@ -52,7 +52,13 @@ impl Voting for Raft {
     ///    only the votes that are granted.
     /// 3. Unlike in Raft, granting a vote does not restart `Suspect`. That timer was already
     ///    restarted when this replica adopted the candidate's epoch.
-    fn on_request_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, last: LogMark) {
+    fn on_request_vote(
+        &self,
+        turn: &mut Turn<'_>,
+        from: ReplicaId,
+        (epoch, incarnation): (Epoch, u64),
+        last: LogMark,
+    ) {
         if has_left(turn, from, last) || !turn.may_vote() || !turn.observe_epoch(epoch) {
             // ignored: the candidate was removed, this replica may not vote at present, or the
             // candidate's epoch is over.
@@ -67,27 +73,34 @@ impl Voting for Raft {
                 turn.replica.durable.vote = Some(from);
                 turn.persist(SyncPolicy::BeforeRelease);
             }
-            turn.send(from, Message::Vote { epoch, granted: true });
+            turn.send(from, Message::Vote { epoch, granted: true, incarnation });
         }
     }
 
     /// Handles a member's answer to this replica's request for a vote.
     ///
     /// # Core rule 2.6: On message `Vote`
-    /// 1. If this replica is a candidate and `m.granted` is true, count the sender's vote.
+    /// 1. If this replica is a candidate and `m.granted` is true, count the sender's vote. But
+    ///    first drop the message unless `m.incarnation = incarnation`. It would answer an election
+    ///    that this replica started before its disk lost data.
     /// 2. If the votes, including its own, are a majority, the candidate has won. *Become leader*,
     ///    and *append* `NewEpoch` as the first entry of the epoch
     ///    (`epoch_start := last_position + 1`). Committing that entry also commits all entries of
     ///    earlier epochs.
     fn on_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, granted: bool) {
-        // A `Vote` that is not granted only spreads an epoch (rule 2.10).
-        let needs_epoch = peers(turn).contains(from) && turn.awaits_answers();
-        if !granted && !needs_epoch || !turn.observe_epoch(epoch) {
+        if !turn.observe_epoch(epoch) {
             return;
         }
         if granted && let Role::Candidate(candidate) = &mut turn.replica.role {
             candidate.granted = candidate.granted.with(from);
             count_votes(turn);
+        }
+    }
+
+    /// Part of rule 2.11.
+    fn on_newer_epoch(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch) {
+        if peers(turn).contains(from) && turn.awaits_answers() {
+            turn.observe_epoch(epoch);
         }
     }
 }
@@ -106,8 +119,9 @@ pub(super) fn start_election(turn: &mut Turn<'_>) {
     let (electorate, granted) = (turn.voters(), ReplicaSet::EMPTY.with(turn.me));
     turn.replica.role = Role::Candidate(Candidate { electorate, granted });
     let last = turn.replica.durable.log.last_mark();
+    let incarnation = turn.replica.durable.incarnation;
     for voter in electorate.union(leaving(turn)).without(turn.me).iter() {
-        turn.send(voter, Message::RequestVote { epoch, last });
+        turn.send(voter, Message::RequestVote { epoch, last, incarnation });
     }
     turn.effects.arm.push(Timer::Suspect);
     count_votes(turn);

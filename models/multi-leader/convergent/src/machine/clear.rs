@@ -1,0 +1,64 @@
+//! Deletes a key of any type, and overwrites a key that holds several types.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::event::Change;
+use super::step::Turn;
+use super::update::Decision;
+use crate::{Kind, Limit, RegisterRule};
+use holdfast_contract::vocabulary::{Context, Key, Outcome, Refusal, Value};
+
+impl Turn<'_> {
+    /// Decides a `Write` of `value`, or a `Delete`. `known` is the client's causal context.
+    ///
+    /// # Rule 3.5: Keys of other types
+    /// 1. A `Delete` of a counter, a set or a text creates the change `Clear`, and so does a
+    ///    `Write` or `Delete` of a key that holds several types. The change has the counter's sums.
+    /// 2. A request with a context removes only what the client has seen. `beside` lists the
+    ///    versions and elements that the context lacks, and the sums are left out unless the
+    ///    context has all of `delivered`. Reads of counters and sets report no context, so it
+    ///    spares nothing of these if the key has one type. Nor does an empty one spare any of a
+    ///    text then.
+    ///    If a context is not empty and lacks a version of the register, the key has become a
+    ///    counter or a set since the client's read. The answer is then `AnotherKind`.
+    /// 3. To apply `Clear`, raise `cleared` to its sums. Remove the additions to the set that are
+    ///    in the event's past, and erase the elements of the text that were visible in that past,
+    ///    except those in `beside`. Then apply it like `Replace`.
+    ///
+    /// # Other settings
+    /// - `limit escrow`: a counter is never cleared (rule 3.5), because other replicas may be
+    ///   spending their quotas. A `Delete` of a key with only a counter gets `AnotherKind`.
+    pub(crate) fn decide_overwrite(
+        &self,
+        key: &Key,
+        value: Option<Value>,
+        known: Option<&Context>,
+    ) -> Decision {
+        let cell = self.cell(key);
+        let is_register = cell.kind().is_none_or(|kind| kind == Kind::Register);
+        if is_register || value.is_some() && !cell.is_mixed() {
+            return self.decide_write(key, value, Outcome::Done, known);
+        }
+        let has_quotas = self.policy.limit == Limit::Escrow && cell.counter.is_used();
+        if has_quotas && !cell.is_mixed() {
+            return Err(Outcome::Refused(Refusal::AnotherKind));
+        }
+        let known = known.filter(|_| self.policy.register == RegisterRule::KeepAll);
+        let mut beside = known.map_or_else(BTreeSet::new, |it| cell.register.unknown_to(it));
+        let is_text = cell.kind() == Some(Kind::Text);
+        let is_outdated = !beside.is_empty() && known.is_some_and(|it| !it.is_empty());
+        if is_outdated && !is_text && !cell.is_mixed() {
+            return Err(Outcome::Refused(Refusal::AnotherKind));
+        }
+        let known = known.filter(|it| cell.is_mixed() || is_text && !it.is_empty());
+        if let Some(known) = known {
+            let visible = cell.text.elements().filter(|it| it.value.is_some());
+            let elements = cell.set.additions().chain(visible.map(|it| it.dot));
+            beside.extend(elements.filter(|dot| !known.contains(*dot)));
+        }
+        // A counter does not record which updates its sums include.
+        let has_seen_all = known.is_none_or(|it| self.replica.durable.delivered.is_subset(it));
+        let sums = if has_seen_all && !has_quotas { cell.counter.sums } else { BTreeMap::new() };
+        Ok((key.clone(), Change::Clear { value, sums, beside }, Outcome::Done))
+    }
+}
