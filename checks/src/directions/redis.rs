@@ -22,6 +22,7 @@ pub(super) fn command(operation: &Operation, sets: &[Key]) -> Option<Vec<String>
         | Operation::Edit { edit: Edit::Insert { .. } | Edit::Erase { .. }, .. }
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
+        | Operation::Timed(_)
         | Operation::Transact { .. }
         | Operation::Certify(_) => return None,
     };

@@ -135,10 +135,9 @@ const MEMBERS: Section = Section {
     introduces: &["AddReplica", "RemoveReplica", "TakeOver"],
     settings: &[("members", "0,1")],
 };
-const TTLS: Section =
-    Section { title: "TTLs", introduces: &["Custom", "\0expires"], settings: &[] };
+const TTLS: Section = Section { title: "TTLs", introduces: &["Timed", "\0expires"], settings: &[] };
 /// Rule 5.8 rewrites the conditions of transactions.
-const TRANSACTIONS_AND_TTLS: Section = Section { introduces: &["Custom", "Transact"], ..TTLS };
+const TRANSACTIONS_AND_TTLS: Section = Section { introduces: &["Timed", "Transact"], ..TTLS };
 const DATA_TYPES: Section =
     Section { title: "Counters, sets and texts", introduces: &["Add", "Edit"], settings: &[] };
 const LOST_DISKS: Section = Section {

@@ -274,6 +274,12 @@ impl Native {
             // update has failed, because the network may deliver another copy.
             let reply = Reply { outcome: Outcome::Refused(Refusal::Locked), ..reply };
             Body::Answer { from, client, reply }
+        } else if reply.outcome == Outcome::Refused(Refusal::ReadAgain)
+            && gateway_of(client).is_none()
+        {
+            // The client protocol has only this refusal for a read that has to be repeated.
+            let reply = Reply { outcome: Outcome::Refused(Refusal::Behind), ..reply };
+            Body::Answer { from, client, reply }
         } else if fits_answer(&reply.outcome) {
             Body::Answer { from, client, reply }
         } else if is_update {

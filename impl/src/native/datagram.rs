@@ -16,7 +16,7 @@
 //! number, and a client ignores a second answer.
 
 use holdfast_models::vocabulary::{
-    ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Timed, Value,
+    ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Value,
 };
 use postcard::ser_flavors::Size;
 use serde::{Deserialize, Serialize};
@@ -55,7 +55,9 @@ pub enum Body {
     Ask {
         /// The id of the sending client.
         client: ClientId,
-        /// The operation, with its request number and session token.
+        /// The operation, with its request number and session token. Its `terms` end before the
+        /// field `forced`: a client forces a removal by a `read_quorum` of 1.
+        #[serde(with = "super::request")]
         request: Request,
     },
     /// The answer to a request.
@@ -152,10 +154,6 @@ pub fn fits(operation: &Operation) -> bool {
 #[must_use]
 pub(crate) fn fits_within(operation: &Operation, longest: usize) -> bool {
     let length = |value: &Value| value.as_bytes().len();
-    if let Some(Timed { key, value, .. }) = Timed::of(operation) {
-        let is_short = value.is_none_or(|value| length(&value) <= longest);
-        return is_short && key.as_bytes().len() <= MAX_KEY;
-    }
     let (value, expected) = match operation {
         Operation::Edit { edit, .. } => (edit.element().map_or(0, length), 0),
         Operation::Write { value, .. } => (length(value), 0),
@@ -178,6 +176,8 @@ pub(crate) fn fits_within(operation: &Operation, longest: usize) -> bool {
         // Clients do not send these.
         | Operation::Certify(_) => (0, 0),
         Operation::Custom(request) => (length(request), 0),
+        Operation::Timed(timed) if timed.key.as_bytes().len() > MAX_KEY => return false,
+        Operation::Timed(timed) => (timed.value.as_ref().map_or(0, length), 0),
     };
     let mut keys = operation.keys().map(|key| {
         // The internal key that stores a deadline is longer than the client's key, and only the

@@ -131,7 +131,7 @@ impl Procedure {
         let ending: Result<_, String> = match self {
             Self::Join(new) => step(Operation::AddReplica(new), &usual, never),
             Self::Leave { member, is_forced } => {
-                let terms = if is_forced { usual.forced() } else { usual };
+                let terms = Terms { forced: is_forced, ..usual };
                 step(Operation::RemoveReplica(member), &terms, never)
             }
             Self::Replace { lost, new } => {
@@ -144,9 +144,11 @@ impl Procedure {
                     |it: &mut dyn Operator| addition == Ending::Done && !answers(it, lost);
                 let removal = match step(Operation::RemoveReplica(lost), &usual, &is_gone)? {
                     Ending::Done => Ending::Done,
-                    Ending::GaveWay => {
-                        step(Operation::RemoveReplica(lost), &usual.clone().forced(), never)?
-                    }
+                    Ending::GaveWay => step(
+                        Operation::RemoveReplica(lost),
+                        &Terms { forced: true, ..usual.clone() },
+                        never,
+                    )?,
                 };
                 match addition {
                     Ending::Done => Ok(removal),

@@ -15,6 +15,7 @@ mod failure;
 mod membership;
 mod numbers;
 mod parcels;
+mod request;
 mod sealing;
 mod turn;
 

@@ -8,8 +8,8 @@ use std::fmt::Debug;
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::recovery::{Attempt, RecoveryMessage, Round};
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Context, Dot, Edit, Executed, Key, LogPosition, Operation, Outcome, Place,
-    ReplicaId, Request, RequestId, Terms, Token, Value,
+    Author, ClientId, Context, Dot, Edit, Executed, Key, LogPosition, Only, Operation, Outcome,
+    Place, ReplicaId, Request, RequestId, Terms, Timed, Token, Until, Value,
 };
 use proptest::collection::vec;
 use proptest::option;
@@ -114,16 +114,29 @@ pub fn operations() -> impl Strategy<Value = Operation> {
         1 => executed().prop_map(|executed| Operation::Certify(Box::new(executed))),
         1 => replicas().prop_map(Operation::AddReplica),
         1 => replicas().prop_map(Operation::RemoveReplica),
-        1 => values().prop_map(Operation::Custom),
+        1 => prop_oneof![values().prop_map(Operation::Custom), timed().prop_map(Timed::operation)],
     ]
+}
+
+fn timed() -> impl Strategy<Value = Timed> {
+    let until =
+        prop_oneof![Just(Until::Never), Just(Until::Kept), (0..3_u64).prop_map(Until::After)];
+    let only = prop_oneof![Just(Only::Always), Just(Only::IfAbsent), Just(Only::IfLater)];
+    (keys(), option::of(values()), until, only, any::<bool>())
+        .prop_map(|(key, value, until, only, tells)| Timed { key, value, until, only, tells })
 }
 
 /// Requests, with tokens and terms that a session may have got elsewhere.
 pub fn requests() -> impl Strategy<Value = Request> {
     let quorums = || option::weighted(0.1, 0..5_u8);
-    let terms = (quorums(), quorums(), option::weighted(0.2, contexts())).prop_map(
-        |(write_quorum, read_quorum, context)| Terms { write_quorum, read_quorum, context },
-    );
+    let terms =
+        (quorums(), quorums(), option::weighted(0.2, contexts()), proptest::bool::weighted(0.05))
+            .prop_map(|(write_quorum, read_quorum, context, forced)| Terms {
+                write_quorum,
+                read_quorum,
+                context,
+                forced,
+            });
     (numbers(), positions(), operations(), terms).prop_map(|(id, token, operation, terms)| {
         Request { id: RequestId(id), token: Token(token), operation, terms }
     })

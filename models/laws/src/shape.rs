@@ -44,9 +44,10 @@ pub fn listed<'a>(list: &'a str, protocol: &str) -> impl Iterator<Item = &'a str
 }
 
 fn of_request(Request { id: _, token, operation, terms }: &Request) -> (String, Vec<String>) {
-    let Terms { write_quorum, read_quorum, context } = terms;
+    let Terms { write_quorum, read_quorum, context, forced } = terms;
     let options = [
         (*token != Token::default(), "token"),
+        (*forced, "forced"),
         (write_quorum.is_some(), "write quorum"),
         (read_quorum.is_some(), "read quorum"),
         (context.as_ref().is_some_and(|it| it.is_empty()), "empty context"),
@@ -56,7 +57,7 @@ fn of_request(Request { id: _, token, operation, terms }: &Request) -> (String, 
     let mut traits: Vec<_> =
         options.into_iter().filter(|it| it.0).map(|it| it.1.to_owned()).collect();
     traits.extend(operation.key().map(of_key));
-    let mut name = variant(operation);
+    let name = variant(operation);
     match operation {
         Operation::Write { key: _, value } => traits.push(of_value(value)),
         Operation::CompareAndSet { key: _, expected, value } => {
@@ -83,19 +84,16 @@ fn of_request(Request { id: _, token, operation, terms }: &Request) -> (String, 
             traits.extend(writes.iter().flat_map(of_write));
             traits.extend(unchanged.iter().map(|(key, _)| format!("watches {}", of_key(key))));
         }
-        Operation::Custom(_) => {
-            if let Some(Timed { key, value, until, only, tells }) = Timed::of(operation) {
-                name = "Timed".to_owned();
-                let (until, only) =
-                    (format!("until {}", variant(&until)), format!("only {only:?}"));
-                traits.extend([
-                    of_key(&key),
-                    of_option(value.as_ref()),
-                    until,
-                    only,
-                    format!("tells {tells}"),
-                ]);
-            }
+        Operation::Timed(timed) => {
+            let Timed { key, value, until, only, tells } = &**timed;
+            let (until, only) = (format!("until {}", variant(until)), format!("only {only:?}"));
+            traits.extend([
+                of_key(key),
+                of_option(value.as_ref()),
+                until,
+                only,
+                format!("tells {tells}"),
+            ]);
         }
         Operation::Read { key: _ }
         | Operation::Delete { key: _ }
@@ -103,7 +101,8 @@ fn of_request(Request { id: _, token, operation, terms }: &Request) -> (String, 
         | Operation::Clear
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
-        | Operation::Certify(_) => {}
+        | Operation::Certify(_)
+        | Operation::Custom(_) => {}
     }
     (name, traits)
 }

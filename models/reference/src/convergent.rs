@@ -85,7 +85,8 @@ const fn data_type(operation: &Operation) -> Option<DataType> {
         | Operation::Clear
         | Operation::Transact { .. }
         | Operation::Certify(_)
-        | Operation::Custom(_) => None,
+        | Operation::Custom(_)
+        | Operation::Timed(_) => None,
     }
 }
 

@@ -399,7 +399,8 @@ fn effects(record: &Record, key: &Key) -> Vec<Effect> {
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
         | Operation::Certify(_)
-        | Operation::Custom(_) => return Vec::new(),
+        | Operation::Custom(_)
+        | Operation::Timed(_) => return Vec::new(),
     };
     vec![effect]
 }

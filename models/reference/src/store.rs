@@ -52,11 +52,9 @@ pub(crate) fn execute(store: &Store, call: &Call<'_>) -> Vec<(Outcome, Writes)> 
             (Outcome::Transacted(read(store, reads, call)), write(store, writes, at))
         }
         Operation::AddReplica(_) | Operation::RemoveReplica(_) => (Outcome::Done, Vec::new()),
+        Operation::Timed(timed) => return set_with_ttl(store.get(&timed.key), timed, at),
         Operation::Edit { .. } | Operation::Certify(_) | Operation::Custom(_) => {
-            match Timed::of(operation) {
-                Some(timed) => return set_with_ttl(store.get(&timed.key), &timed, at),
-                None => refused(Refusal::Unsupported),
-            }
+            refused(Refusal::Unsupported)
         }
     }]
 }

@@ -90,7 +90,7 @@ fn with_an_expired_key() -> Bench {
 #[test]
 fn a_read_that_finds_an_expired_key_logs_no_value_and_is_answered_when_it_is_repeated() {
     let mut bench = with_an_expired_key();
-    let (behind, read) = (Outcome::Refused(Refusal::Behind), transact(&["x", "y"], &[]));
+    let (behind, read) = (Outcome::Refused(Refusal::ReadAgain), transact(&["x", "y"], &[]));
     let found = Outcome::Transacted(vec![None, Some(Value::from("1"))]);
     // An update under the number of that read counts as a retry.
     for (operation, expected) in
@@ -107,7 +107,7 @@ fn a_read_that_finds_an_expired_key_logs_no_value_and_is_answered_when_it_is_rep
 #[test]
 fn a_logged_read_of_a_key_that_is_not_certified_is_repeated() {
     let executed = submitted(Certificate::Writes, 6, transact(&["x", "absent"], &[]));
-    assert_eq!(executed.outcome, Outcome::Refused(Refusal::Behind));
+    assert_eq!(executed.outcome, Outcome::Refused(Refusal::ReadAgain));
 }
 
 #[test]

@@ -113,12 +113,25 @@ fn a_key_of_several_types_is_resolved_although_another_key_has_changed() {
 }
 
 #[test]
-fn with_escrow_a_deletion_leaves_only_the_counter() {
+fn after_another_key_has_changed_a_counter_among_siblings_is_deleted_but_not_overwritten() {
+    let mut pair = Pair::new(TWO);
+    let (both, context) = pair.ask(0, write("100")).ask(1, add(5)).read();
+    pair.ask(0, Operation::Delete { key: "other".into() });
+    assert_eq!(
+        pair.knowing(write("new"), context.clone()).0,
+        Outcome::Refused(Refusal::AnotherKind)
+    );
+    assert_eq!(pair.read().0, both);
+    assert_eq!(pair.knowing(delete(), context).0, Outcome::Done);
+    assert_eq!(pair.read().0, Outcome::Found(None));
+}
+
+#[test]
+fn with_escrow_a_key_with_a_counter_is_not_deleted() {
     let mut pair = Pair::new(Convergent { limit: Limit::Escrow, ..TWO });
-    pair.ask(0, write("100")).ask(1, add(5)).read();
-    for _ in 0..2 {
-        assert_eq!(pair.ask(0, delete()).read().0, Outcome::Found(Some(5.into())));
-    }
+    let (both, context) = pair.ask(0, write("100")).ask(1, add(5)).read();
+    assert_eq!(pair.knowing(delete(), context).0, Outcome::Refused(Refusal::AnotherKind));
+    assert_eq!(pair.read().0, both);
 }
 
 #[test]

@@ -7,7 +7,8 @@ use holdfast_single_leader::SingleLeader;
 fn forcing_a_removal_does_not_admit_a_causal_context() {
     let supports = |terms: Terms| {
         let removal = Request::new(RequestId(1), Operation::RemoveReplica(ReplicaId(2)));
-        SingleLeader::majority(3).supports(&Request { terms: terms.forced(), ..removal })
+        SingleLeader::majority(3)
+            .supports(&Request { terms: Terms { forced: true, ..terms }, ..removal })
     };
     let context = [Dot { replica: ReplicaId(0), counter: 1 }].into_iter().collect();
     assert!(supports(Terms::default()));

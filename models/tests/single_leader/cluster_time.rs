@@ -104,8 +104,12 @@ fn a_read_that_finds_an_expired_key_logs_no_value() {
     let read = Operation::Transact { reads, writes: Vec::new(), unchanged: Vec::new() };
     bench.ask(3, 1, read.clone());
     assert!(bench.ask(3, 1, read.clone()).reply.is_empty(), "the deletion is not committed");
-    assert_eq!(outcome(&bench.receive(1, appended(1, 3))), Outcome::Refused(Refusal::Behind));
-    assert_eq!(bench.outcome(3, 1, logging(0)), Outcome::Refused(Refusal::Behind), "it is a retry");
+    assert_eq!(outcome(&bench.receive(1, appended(1, 3))), Outcome::Refused(Refusal::ReadAgain));
+    assert_eq!(
+        bench.outcome(3, 1, logging(0)),
+        Outcome::Refused(Refusal::ReadAgain),
+        "it is a retry"
+    );
     assert_eq!(bench.outcome(3, 1, read), Outcome::Transacted(vec![None, Some(value(1))]));
 }
 
@@ -272,7 +276,10 @@ fn a_queued_read_does_not_find_a_key_that_expired_before_its_write_was_committed
     bench.ask(3, 1, Operation::Read { key: key.clone() });
     bench.ask(4, 1, Operation::Read { key });
     bench.receive(1, appended(1, 1));
-    assert_eq!(bench.receive(1, confirmed()).reply[0].1.outcome, Outcome::Refused(Refusal::Behind));
+    assert_eq!(
+        bench.receive(1, confirmed()).reply[0].1.outcome,
+        Outcome::Refused(Refusal::ReadAgain)
+    );
 }
 
 #[test]

@@ -99,7 +99,8 @@ fn a_change_is_refused_unless_a_majority_of_the_new_members_answers() {
 #[test]
 fn a_forced_change_begins_although_too_few_answer() {
     let mut bench = half_heard(CHECKED);
-    let (id, token, terms) = (RequestId(2), Token::default(), Terms::default().forced());
+    let (id, token, terms) =
+        (RequestId(2), Token::default(), Terms { forced: true, ..Terms::default() });
     assert_eq!(bench.request(1, Request { id, token, operation: remove(1), terms }).reply, []);
     assert_eq!(bench.replica().members, ReplicaSet::of(&[0, 2]));
 }

@@ -50,6 +50,17 @@ pub(crate) struct Options {
     pub(crate) read_quorum: Option<u8>,
 }
 
+impl Options {
+    /// The terms of `operation`, without a context. A client that trusts a single replica for its
+    /// reads forces its removals.
+    pub(crate) fn terms(self, operation: &Operation) -> Terms {
+        let forced =
+            matches!(operation, Operation::RemoveReplica(_)) && self.read_quorum == Some(1);
+        let read_quorum = self.read_quorum.filter(|_| !forced);
+        Terms { write_quorum: self.write_quorum, read_quorum, context: None, forced }
+    }
+}
+
 #[derive(Default)]
 struct Client {
     requests: Vec<Request>,
@@ -226,11 +237,13 @@ impl Cluster {
 
 impl Client {
     fn next_request(&mut self, operation: &Operation, options: Options) -> &Request {
-        let Options { has_token, has_context, write_quorum, read_quorum } = options;
+        let Options { has_token, has_context, .. } = options;
         let id = RequestId(self.requests.len() as u64 + 1);
         let token = if has_token { self.token } else { Token::default() };
-        let terms =
-            Terms { write_quorum, read_quorum, context: has_context.then(|| self.context.clone()) };
+        let terms = Terms {
+            context: has_context.then(|| self.context.clone()),
+            ..options.terms(operation)
+        };
         self.requests.push(Request { id, token, operation: operation.clone(), terms });
         &self.requests[self.requests.len() - 1]
     }

@@ -268,10 +268,7 @@ impl Driven {
 
 /// A request by which to ask whether nodes support the operation with these quorums.
 fn probe(operation: &Operation, options: Options) -> Request {
-    let mut request = Request::new(RequestId(1), operation.clone());
-    (request.terms.write_quorum, request.terms.read_quorum) =
-        (options.write_quorum, options.read_quorum);
-    request
+    Request { terms: options.terms(operation), ..Request::new(RequestId(1), operation.clone()) }
 }
 
 /// Some variants of the generated operations, among them those that `section` introduces.

@@ -216,7 +216,7 @@ impl Event {
                 | (Self::CompareAndSet, Operation::CompareAndSet { .. })
                 | (Self::Take, Operation::Take { .. })
                 | (Self::Transaction | Self::Watch | Self::TimeOfDay, Operation::Transact { .. })
-                | (Self::TimeToLive | Self::TimeOfDay, Operation::Custom(_))
+                | (Self::TimeToLive | Self::TimeOfDay, Operation::Timed(_))
                 | (Self::Set | Self::Text, Operation::Edit { .. })
         )
     }

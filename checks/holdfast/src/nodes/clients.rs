@@ -248,7 +248,9 @@ impl Answer {
                 Some(Outcome::Refused(Refusal::Unsupported))
             }
             (Self::Error(_), _) => Some(Outcome::Refused(Refusal::Unavailable)),
-            (Self::Text(Some(text)), Operation::Custom(_)) => Some(Outcome::Custom(value(text))),
+            (Self::Text(Some(text)), Operation::Custom(_) | Operation::Timed(_)) => {
+                Some(Outcome::Custom(value(text)))
+            }
             (Self::Text(text), Operation::Read { .. } | Operation::Take { .. }) => {
                 Some(Outcome::Found(text.as_ref().map(value)))
             }

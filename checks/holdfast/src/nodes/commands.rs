@@ -49,6 +49,7 @@ pub(super) fn words(operation: &Operation) -> Option<Vec<String>> {
         Operation::CompareAndSet { .. }
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
+        | Operation::Timed(_)
         | Operation::Clear
         | Operation::Edit { .. }
         | Operation::Transact { .. }

@@ -8,17 +8,20 @@ use holdfast_check::mutation::written::about;
 
 use crate::protocols::PROTOCOLS;
 
-/// The shared code that handlers use: logs and causal contexts. Quorum arithmetic is `const` and
-/// cannot have switches, so its mutants are written by hand.
-const ARITHMETIC: [&str; 2] =
-    ["models/contract/src/vocabulary/log.rs", "models/contract/src/vocabulary/version.rs"];
+/// The shared code that handlers use: logs, causal contexts and the rounds of a recovery. Quorum
+/// arithmetic is `const` and cannot have switches, so its mutants are written by hand.
+const SHARED: [&str; 3] = [
+    "models/contract/src/recovery.rs",
+    "models/contract/src/vocabulary/log.rs",
+    "models/contract/src/vocabulary/version.rs",
+];
 
-/// The source files below `machine/` in each protocol, and the arithmetic that they share.
+/// The source files below `machine/` in each protocol, and the code that they share.
 ///
 /// # Errors
 /// If a protocol has no such folder, or the file of a module is missing.
 pub(crate) fn handlers(root: &Path) -> Result<BTreeSet<PathBuf>, String> {
-    let mut found: BTreeSet<_> = ARITHMETIC.iter().map(PathBuf::from).collect();
+    let mut found: BTreeSet<_> = SHARED.iter().map(PathBuf::from).collect();
     for (folder, ..) in PROTOCOLS {
         add_module(root, &Path::new(folder).join("src/machine"), &mut found)?;
     }

@@ -64,6 +64,7 @@ pub(super) const fn names_possible_members(operation: &Operation) -> bool {
         | Operation::Edit { .. }
         | Operation::Transact { .. }
         | Operation::Certify(_)
-        | Operation::Custom(_) => true,
+        | Operation::Custom(_)
+        | Operation::Timed(_) => true,
     }
 }

@@ -196,14 +196,14 @@ impl Attempts {
             Refusal::Behind if self.coordination != Coordination::Leader => {
                 Next::Finish(Err(self.failure()))
             }
-            // The replica may just have deleted expired keys for this read.
-            Refusal::Behind
+            // Native clients get `Behind` for both.
+            Refusal::ReadAgain | Refusal::Behind
                 if !self.is_update && !is_repeated && self.redirections < MOST_REDIRECTIONS =>
             {
                 (self.redirections, self.due) = (self.redirections + 1, now);
                 Next::Ask
             }
-            Refusal::NotLeader { .. } | Refusal::Behind | Refusal::Locked => {
+            Refusal::NotLeader { .. } | Refusal::Behind | Refusal::ReadAgain | Refusal::Locked => {
                 self.pause(now);
                 Next::Wait
             }

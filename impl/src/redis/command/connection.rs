@@ -101,7 +101,7 @@ impl Session {
         let (write_quorum, read_quorum) = self.quorums;
         let shown = || operation.key().map(|key| self.shown.of(key));
         let context = Some(known.cloned().or_else(shown).unwrap_or_default());
-        Terms { write_quorum, read_quorum, context }
+        Terms { write_quorum, read_quorum, context, forced: false }
     }
 
     /// `QUORUM [w r]`

@@ -33,7 +33,7 @@ pub(crate) fn failed(failure: Failure) -> Response {
         Failure::Refused(Refusal::Unavailable) => {
             "NOREPLICAS too few replicas are in sync, nothing was changed".to_owned()
         }
-        Failure::Refused(Refusal::Behind) => {
+        Failure::Refused(Refusal::Behind | Refusal::ReadAgain) => {
             "BEHIND this replica lacks what the connection has seen, nothing was changed".to_owned()
         }
         Failure::Refused(Refusal::Locked) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use holdfast_models::vocabulary::{
     Clocks, Deadline, Executed, Key, Operation, Outcome, Refusal, Reserved, StateMachine, Timed,
-    Timestamp, Value, added, deadline_in,
+    Timestamp, Until, Value, added, deadline_in,
 };
 
 use super::deadline::clocks;
@@ -162,10 +162,16 @@ impl View {
     /// Executes an operation on the view. Its key must not have [expired](Self::expire).
     pub(super) fn apply(&mut self, operation: &Operation) -> Answered {
         if let Some(Executed { writes, outcome, .. }) = self.settled(operation) {
-            // A time from now is written twice: see `Operation::stamp`.
-            let twice = writes.windows(2).filter(|pair| pair[0].0 == pair[1].0);
-            self.durations.extend(twice.map(|pair| pair[0].0.clone()));
-            writes.into_iter().for_each(|(key, value)| self.put(&key, value));
+            let until = Timed::of(operation).map(|it| it.until);
+            for (key, mut value) in writes {
+                if let (Some(Until::After(ticks)), Some(_), Some(_)) = (until, key.timed(), &value)
+                {
+                    // Later commands of the transaction compare deadlines, not durations.
+                    value = Some(self.clocks.after(ticks).value());
+                    self.durations.insert(key.clone());
+                }
+                self.put(&key, value);
+            }
             return match outcome {
                 Outcome::Refused(refusal) => Err(Failure::Refused(refusal)),
                 outcome => Ok(outcome),
@@ -207,7 +213,8 @@ impl View {
             | Operation::Edit { .. }
             | Operation::Transact { .. }
             | Operation::Certify(_)
-            | Operation::Custom(_) => return Err(Failure::Refused(Refusal::Unsupported)),
+            | Operation::Custom(_)
+            | Operation::Timed(_) => return Err(Failure::Refused(Refusal::Unsupported)),
         })
     }
 }

@@ -52,9 +52,8 @@ fn next_variant(operation: &Operation, replicas: u8) -> Option<Vec<Operation>> {
         Operation::Clear => edits(),
         Operation::Edit { .. } => transactions(),
         Operation::Transact { .. } => vec![certified()],
-        Operation::Certify(_) => {
-            timed().map(|it| it.operation()).chain([Operation::Custom("{}".into())]).collect()
-        }
+        Operation::Certify(_) => timed().map(Timed::operation).collect(),
+        Operation::Timed(_) => vec![Operation::Custom("{}".into())],
         Operation::Custom(_) => return None,
     })
 }

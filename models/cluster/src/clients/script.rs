@@ -259,13 +259,14 @@ pub struct Amended {
     token: Option<u64>,
     quorums: Option<(Option<u8>, Option<u8>)>,
     has_context: Option<bool>,
+    is_forced: bool,
 }
 
 impl Amended {
     /// The request as its client's session would send it.
     #[must_use]
     pub const fn new(ask: Ask) -> Self {
-        Self { ask, token: None, quorums: None, has_context: None }
+        Self { ask, token: None, quorums: None, has_context: None, is_forced: false }
     }
 
     /// Raises the session token to this position, as if another client had passed it on.
@@ -278,6 +279,12 @@ impl Amended {
     #[must_use]
     pub const fn quorums(self, write: Option<u8>, read: Option<u8>) -> Self {
         Self { quorums: Some((write, read)), ..self }
+    }
+
+    /// Forces the removal of a member.
+    #[must_use]
+    pub const fn forced(self) -> Self {
+        Self { is_forced: true, ..self }
     }
 
     /// Sends a causal context, which is empty if the session has none, or else sends none at all.
@@ -302,6 +309,7 @@ impl CustomRequest for Amended {
 
     fn amend(&self, Request { token, terms, .. }: &mut Request) {
         token.0.0 = token.0.0.max(self.token.unwrap_or_default());
+        terms.forced |= self.is_forced;
         if let Some(quorums) = self.quorums {
             (terms.write_quorum, terms.read_quorum) = quorums;
         }
@@ -316,6 +324,7 @@ impl fmt::Debug for Amended {
         write!(f, "Amended::new({})", self.ask.source())?;
         self.token.iter().try_for_each(|it| write!(f, ".token({it})"))?;
         self.quorums.iter().try_for_each(|it| write!(f, ".quorums{it:?}"))?;
+        f.write_str(if self.is_forced { ".forced()" } else { "" })?;
         self.has_context.iter().try_for_each(|it| write!(f, ".context({it})"))
     }
 }

@@ -211,7 +211,7 @@ impl Conditions {
         if self.changes_members() {
             faults.added = asked(Operation::AddReplica);
             faults.removed = asked(Operation::RemoveReplica);
-            faults.forced_removals = self.terms().any(|it| it.is_forced());
+            faults.forced_removals = self.terms().any(|it| it.forced);
         }
         faults.fewest_members = self.fewest_members(members);
         faults

@@ -137,7 +137,9 @@ pub fn is_counter<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
         | Operation::Read { .. }
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_) => true,
-        Operation::Clear | Operation::Certify(_) | Operation::Custom(_) => false,
+        Operation::Clear | Operation::Certify(_) | Operation::Custom(_) | Operation::Timed(_) => {
+            false
+        }
         Operation::Transact { writes, .. } => {
             writes.iter().all(|(other, _)| other != key && other.flushes().is_none())
         }
@@ -164,7 +166,8 @@ fn addition(operation: &Operation, key: &Key) -> i128 {
         | Operation::Edit { .. }
         | Operation::Transact { .. }
         | Operation::Certify(_)
-        | Operation::Custom(_) => 0,
+        | Operation::Custom(_)
+        | Operation::Timed(_) => 0,
     }
 }
 

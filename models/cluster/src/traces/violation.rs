@@ -364,7 +364,8 @@ fn gives(update: &Record, read: &Read<'_>) -> bool {
         | Operation::Edit { .. }
         | Operation::Transact { .. }
         | Operation::Certify(_)
-        | Operation::Custom(_) => true,
+        | Operation::Custom(_)
+        | Operation::Timed(_) => true,
     }
 }
 

@@ -132,7 +132,7 @@ fn invents(history: &History, read: &Record) -> bool {
             .iter()
             .any(|(key, added)| added.as_ref() == Some(value) && Some(key) == read.operation.key()),
         Operation::Add { .. } => update.operation.key() == read.operation.key(),
-        Operation::Custom(_) => true,
+        Operation::Custom(_) | Operation::Timed(_) => true,
         Operation::Read { .. }
         | Operation::Delete { .. }
         | Operation::Take { .. }
@@ -221,7 +221,8 @@ pub(super) fn unanswered(operation: &Operation) -> (Found<'_>, Effect<'_>) {
         | Operation::Edit { .. }
         | Operation::Transact { .. }
         | Operation::Certify(_)
-        | Operation::Custom(_) => (Found::Untold, Effect::None),
+        | Operation::Custom(_)
+        | Operation::Timed(_) => (Found::Untold, Effect::None),
     }
 }
 
@@ -260,6 +261,9 @@ fn answered<'h>(operation: &'h Operation, outcome: &'h Outcome) -> Option<(Found
         | Operation::RemoveReplica(_) => (*outcome == Outcome::Done).then(|| unanswered(operation)),
         Operation::Edit { .. } => Some(unanswered(operation)),
         // It tells of several registers.
-        Operation::Transact { .. } | Operation::Certify(_) | Operation::Custom(_) => None,
+        Operation::Transact { .. }
+        | Operation::Certify(_)
+        | Operation::Custom(_)
+        | Operation::Timed(_) => None,
     }
 }

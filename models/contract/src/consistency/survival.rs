@@ -39,7 +39,8 @@ pub fn no_lost_acknowledged_write(
 #[must_use]
 pub fn no_dirty_read(history: &History, survives: impl Fn(OperationId) -> bool) -> bool {
     let is_opaque = |it: &Operation| {
-        matches!(it, Operation::Custom(_)) || it.keys().any(|key| key.is_reserved())
+        matches!(it, Operation::Custom(_) | Operation::Timed(_))
+            || it.keys().any(|key| key.is_reserved())
     };
     if history.operations().any(|(_, record)| is_opaque(&record.operation)) {
         return true;

@@ -8,7 +8,7 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::{Operation, Outcome, Timed, Value};
+use super::{Operation, Outcome, Value};
 
 impl Operation {
     /// Wraps a request of a protocol's own type. The guarantees about registers do not cover such
@@ -67,9 +67,6 @@ fn json(content: &impl Serialize) -> Value {
 
 /// Formats JSON for a trace. For example, `{"Acquire":{"lock":1}}` becomes `acquire lock 1`.
 pub(super) fn words(json: &Value) -> String {
-    if let Some(timed) = Timed::decoded(json) {
-        return timed.to_string();
-    }
     let text = String::from_utf8_lossy(json.as_bytes());
     let plain = text.replace(['{', '}', '"'], "").replace(':', " ").replace(',', ", ");
     let mut letters = plain.chars();

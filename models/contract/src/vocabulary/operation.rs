@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Edit, Executed, Key, LogPosition, Refusal, ReplicaId, Value, custom};
+use super::{Edit, Executed, Key, LogPosition, Refusal, ReplicaId, Timed, Value, custom};
 
 /// An operation that a client can request.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
@@ -77,6 +77,8 @@ pub enum Operation {
     Certify(Box<Executed>),
     /// A request of a type that only the protocol knows, as JSON: see [`Self::custom`].
     Custom(Value),
+    /// Set, keep or remove a key's TTL, and perhaps write the key.
+    Timed(Box<Timed>),
 }
 
 impl Operation {
@@ -96,7 +98,8 @@ impl Operation {
             | Self::Clear
             | Self::Edit { .. }
             | Self::Certify(_)
-            | Self::Custom(_) => true,
+            | Self::Custom(_)
+            | Self::Timed(_) => true,
         }
     }
 
@@ -113,7 +116,8 @@ impl Operation {
             | Self::Add { .. }
             | Self::CompareAndSet { .. }
             | Self::Certify(_)
-            | Self::Custom(_) => true,
+            | Self::Custom(_)
+            | Self::Timed(_) => true,
             Self::Read { .. }
             | Self::Delete { .. }
             | Self::Take { .. }
@@ -137,7 +141,9 @@ impl Operation {
             | Self::Edit { .. }
             | Self::Transact { .. }
             | Self::Certify(_) => true,
-            Self::AddReplica(_) | Self::RemoveReplica(_) | Self::Custom(_) => false,
+            Self::AddReplica(_) | Self::RemoveReplica(_) | Self::Custom(_) | Self::Timed(_) => {
+                false
+            }
         }
     }
 
@@ -145,7 +151,11 @@ impl Operation {
     #[must_use]
     pub const fn register(&self) -> Option<&Key> {
         match self {
-            Self::Edit { .. } | Self::Transact { .. } | Self::Certify(_) | Self::Custom(_) => None,
+            Self::Edit { .. }
+            | Self::Transact { .. }
+            | Self::Certify(_)
+            | Self::Custom(_)
+            | Self::Timed(_) => None,
             Self::Read { .. }
             | Self::Write { .. }
             | Self::Delete { .. }
@@ -174,7 +184,8 @@ impl Operation {
             | Self::Clear
             | Self::Transact { .. }
             | Self::Certify(_)
-            | Self::Custom(_) => None,
+            | Self::Custom(_)
+            | Self::Timed(_) => None,
         }
     }
 
@@ -194,7 +205,8 @@ impl Operation {
             | Self::RemoveReplica(_)
             | Self::Clear
             | Self::Edit { .. }
-            | Self::Custom(_) => (&[], &[], &[]),
+            | Self::Custom(_)
+            | Self::Timed(_) => (&[], &[], &[]),
         };
         let unchanged = unchanged.iter().map(|(key, _)| key);
         let written = writes.iter().map(|(key, _)| key);
@@ -246,6 +258,7 @@ impl fmt::Display for Operation {
                 write!(f, "certify: {parts}")
             }
             Self::Custom(request) => f.write_str(&custom::words(request)),
+            Self::Timed(timed) => timed.fmt(f),
         }
     }
 }

@@ -37,6 +37,8 @@ pub enum Refusal {
     Locked,
     /// The store has reached its limit, and the update could make it larger.
     Full,
+    /// The read has met an expired key, whose deletion comes first. The client repeats the read.
+    ReadAgain,
 }
 
 impl Refusal {
@@ -57,7 +59,8 @@ impl Refusal {
             | Self::ChangeUnderWay
             | Self::ChangeImpossible
             | Self::Locked
-            | Self::Full => false,
+            | Self::Full
+            | Self::ReadAgain => false,
         }
     }
 }
@@ -77,6 +80,7 @@ impl fmt::Display for Refusal {
             Self::AnotherKind => write!(f, "data of another kind is at the key"),
             Self::Conflict => write!(f, "another transaction was earlier"),
             Self::Locked => write!(f, "another update has the key"),
+            Self::ReadAgain => write!(f, "a key has expired, read again"),
             Self::Full => write!(f, "the store has reached its limit"),
         }
     }

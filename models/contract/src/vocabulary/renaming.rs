@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     ClientId, Epoch, Key, LogPosition, Map, Outcome, Place, ReplicaId, ReplicaSet, RequestId,
-    Sequence, Timestamp, Token, Value,
+    Sequence, Timed, Timestamp, Token, Value,
 };
 
 /// New names of replicas, clients and written values. Those that are not listed keep their names.
@@ -44,7 +44,7 @@ macro_rules! nameless {
     )*};
 }
 
-nameless!(u8 u16 u32 u64 i64 bool Epoch Key LogPosition Place RequestId Timestamp Token);
+nameless!(u8 u16 u32 u64 i64 bool Epoch Key LogPosition Place RequestId Timed Timestamp Token);
 
 impl Rename for ReplicaId {
     fn renamed(&self, by: &Renaming) -> Self {

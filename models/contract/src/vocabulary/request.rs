@@ -46,13 +46,20 @@ pub struct Terms {
     /// Causal context: the updates of the register that the client has seen. With `None`, its
     /// coordinator tracks what it has shown the client.
     pub context: Option<Context>,
+    /// Whether the leader begins this removal of a member even if too few members answer. The usual
+    /// commit rule still applies.
+    #[serde(default)]
+    pub forced: bool,
 }
 
 impl Terms {
-    /// Whether the request chooses no quorum and names no update in a context.
+    /// Whether the request chooses no quorum, names no update in a context, and is not forced.
     #[must_use]
     pub fn are_default(&self) -> bool {
-        self.write_quorum.is_none() && self.read_quorum.is_none() && !self.have_context()
+        self.write_quorum.is_none()
+            && self.read_quorum.is_none()
+            && !self.have_context()
+            && !self.forced
     }
 
     /// Whether the request has a context that names an update.
@@ -65,19 +72,6 @@ impl Terms {
     #[must_use]
     pub fn knowing(context: Context) -> Self {
         Self { context: Some(context), ..Self::default() }
-    }
-
-    /// Marks a membership change as forced: the leader begins it even if no other member answers.
-    /// The usual commit rule still applies.
-    #[must_use]
-    pub fn forced(self) -> Self {
-        Self { read_quorum: Some(1), ..self }
-    }
-
-    /// Whether the request is marked as [forced](Self::forced).
-    #[must_use]
-    pub fn is_forced(&self) -> bool {
-        self.read_quorum == Some(1)
     }
 }
 

@@ -198,7 +198,9 @@ impl StateMachine {
                 self.write_unless_changed(writes, unchanged, outcome.clone())
             }
             // This store does not implement sets, texts or custom requests.
-            Operation::Edit { .. } | Operation::Custom(_) => Outcome::Refused(Refusal::Unsupported),
+            Operation::Edit { .. } | Operation::Custom(_) | Operation::Timed(_) => {
+                Outcome::Refused(Refusal::Unsupported)
+            }
         }
     }
 

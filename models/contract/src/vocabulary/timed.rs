@@ -6,9 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Key, Operation, Timestamp, Value};
 
-/// An update of a key and its deadline. Clients send it as [`Operation::Custom`], which releases
-/// without expiry refuse. The leader evaluates the update, and logs only the result.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// An update of a key and its deadline. The leader evaluates the update, and logs only the result.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Timed {
     /// The key to update.
     pub key: Key,
@@ -24,7 +23,7 @@ pub struct Timed {
 }
 
 /// A new deadline.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Until {
     /// The key does not expire.
     Never,
@@ -37,7 +36,7 @@ pub enum Until {
 }
 
 /// The condition of a timed update. Without a value it also requires that the key exists.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Only {
     /// The update has no further condition.
     Always,
@@ -58,30 +57,18 @@ pub enum Only {
     IfShortened,
 }
 
-/// The first byte of an encoded update. No JSON begins with it.
-const TIMED: u8 = 0;
-
 impl Timed {
     /// The update as an operation.
-    ///
-    /// # Panics
-    /// Never: it is plain data.
     #[must_use]
-    pub fn operation(&self) -> Operation {
-        let bytes = postcard::to_extend(self, vec![TIMED]).expect("plain data can be encoded");
-        Operation::Custom(Value::from(bytes.as_slice()))
+    pub fn operation(self) -> Operation {
+        Operation::Timed(Box::new(self))
     }
 
-    /// Decodes a timed update. Returns `None` for any other operation.
+    /// The timed update in `operation`, if it is one.
     #[must_use]
     pub fn of(operation: &Operation) -> Option<Self> {
-        let Operation::Custom(request) = operation else { return None };
-        Self::decoded(request)
-    }
-
-    pub(super) fn decoded(request: &Value) -> Option<Self> {
-        let bytes = request.as_bytes().strip_prefix(&[TIMED])?;
-        postcard::from_bytes(bytes).ok()
+        let Operation::Timed(timed) = operation else { return None };
+        Some(Self::clone(timed))
     }
 }
 

@@ -12,7 +12,7 @@ impl Leaderless {
     /// # Core rule 1.3: Before the rule of any request
     /// 1. Refuse `Add` and `CompareAndSet` with `Unsupported`. If they were executed, two
     ///    coordinators could read the same value and both write, so one update would be lost.
-    ///    Refuse `Transact`, `Certify` and `Custom` in the same way.
+    ///    Refuse `Transact`, `Certify`, `Custom` and `Timed` in the same way.
     /// 2. Refuse the request with `Unsupported` if its `terms` set a quorum outside the range 1 to
     ///    n, or include a non-empty causal context.
     /// 3. If the request sets its own valid write or read quorum, use that instead of the
@@ -44,7 +44,10 @@ impl Leaderless {
             Operation::Add { .. } | Operation::CompareAndSet { .. } => agrees,
             // A transaction may span keys that are stored on different replicas, and this protocol
             // defines no custom requests.
-            Operation::Transact { .. } | Operation::Certify(_) | Operation::Custom(_) => false,
+            Operation::Transact { .. }
+            | Operation::Certify(_)
+            | Operation::Custom(_)
+            | Operation::Timed(_) => false,
         };
         is_possible && are_terms_possible
     }

@@ -76,8 +76,8 @@ impl Turn<'_> {
 
     /// Handles a request that names no single register. Part of rule 2.1.
     fn on_request_without_key(&mut self, author: Author, request: &Request) {
-        let is_custom = matches!(request.operation, Operation::Custom(_));
-        if request.operation.concerns_data() || is_custom {
+        let is_foreign = matches!(request.operation, Operation::Custom(_) | Operation::Timed(_));
+        if request.operation.concerns_data() || is_foreign {
             // `Clear` cannot delete all keys, because keys are on different replicas and no replica
             // knows them all. `Edit` changes a set or a text, and only the convergent (CRDT)
             // protocol has these types.
@@ -105,7 +105,8 @@ impl Turn<'_> {
                 | Operation::Edit { .. }
                 | Operation::Transact { .. }
                 | Operation::Certify(_)
-                | Operation::Custom(_),
+                | Operation::Custom(_)
+                | Operation::Timed(_),
             ) => true,
         }
     }

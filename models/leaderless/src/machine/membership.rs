@@ -134,7 +134,8 @@ impl Turn<'_> {
             | Operation::Edit { .. }
             | Operation::Transact { .. }
             | Operation::Certify(_)
-            | Operation::Custom(_) => ReplicaSet::EMPTY,
+            | Operation::Custom(_)
+            | Operation::Timed(_) => ReplicaSet::EMPTY,
         };
         if !is_possible || wanted.is_empty() {
             return Err(Refusal::ChangeImpossible);

@@ -163,7 +163,8 @@ impl Turn<'_> {
             | Operation::Edit { .. }
             | Operation::Transact { .. }
             | Operation::Certify(_)
-            | Operation::Custom(_) => None,
+            | Operation::Custom(_)
+            | Operation::Timed(_) => None,
         }
     }
 
@@ -207,7 +208,8 @@ impl Turn<'_> {
             Operation::Edit { .. }
             | Operation::Transact { .. }
             | Operation::Certify(_)
-            | Operation::Custom(_) => Change::Keep(Outcome::Refused(Refusal::Unsupported)),
+            | Operation::Custom(_)
+            | Operation::Timed(_) => Change::Keep(Outcome::Refused(Refusal::Unsupported)),
         }
     }
 }

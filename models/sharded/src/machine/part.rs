@@ -41,7 +41,8 @@ impl Part {
             | Operation::AddReplica(_)
             | Operation::RemoveReplica(_)
             | Operation::Certify(_)
-            | Operation::Custom(_) => return None,
+            | Operation::Custom(_)
+            | Operation::Timed(_) => return None,
         };
         Some(Self { reads, writes })
     }
@@ -91,6 +92,7 @@ pub(crate) fn outcome(operation: &Operation, found: &Found) -> Outcome {
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
         | Operation::Certify(_)
-        | Operation::Custom(_) => Outcome::Done,
+        | Operation::Custom(_)
+        | Operation::Timed(_) => Outcome::Done,
     }
 }

@@ -1,7 +1,7 @@
 //! Decides which requests a node accepts from clients. The model checker's scenarios also send
 //! requests that a node refuses, to show what would go wrong if it accepted them.
 
-use holdfast_contract::vocabulary::{Operation, Request, Timed};
+use holdfast_contract::vocabulary::{Operation, Request, Terms};
 
 use crate::SingleLeader;
 
@@ -11,19 +11,16 @@ impl SingleLeader {
     ///
     /// # Core rule 1.5: Before the rule of any request
     /// 1. Refuse the request with `Unsupported` if its options (`terms`) set a read or write
-    ///    quorum, or carry a non-empty causal context. Only other protocols use those options. The
-    ///    one exception is `RemoveReplica` with `read_quorum = 1`, by which an operator forces a
-    ///    removal.
+    ///    quorum, or carry a non-empty causal context. Only other protocols use those options.
+    ///    Refuse it too if it is `forced`, unless it is a `RemoveReplica`.
     /// 2. Refuse a `Certify` request with `Unsupported`. That operation logs a result that a
     ///    replica has already computed, so only replicas may create it. Also refuse a `Custom`
-    ///    request, unless it is a `Timed` update, which sets a TTL.
+    ///    request.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;
         let is_forced_removal = matches!(operation, Operation::RemoveReplica(_))
-            && terms.is_forced()
-            && terms.write_quorum.is_none()
-            && !terms.have_context();
+            && Terms { forced: false, ..terms.clone() }.are_default();
         let is_for_clients = match operation {
             Operation::Read { .. }
             | Operation::Write { .. }
@@ -35,10 +32,9 @@ impl SingleLeader {
             | Operation::RemoveReplica(_)
             | Operation::Clear
             | Operation::Edit { .. }
-            | Operation::Transact { .. } => true,
-            Operation::Custom(_) => Timed::of(operation).is_some(),
-            // `Certify` logs a result that a replica has computed, so clients may not send it.
-            Operation::Certify(_) => false,
+            | Operation::Transact { .. }
+            | Operation::Timed(_) => true,
+            Operation::Certify(_) | Operation::Custom(_) => false,
         };
         is_for_clients && (terms.are_default() || is_forced_removal)
     }

@@ -194,7 +194,8 @@ impl Leading<'_> {
     ///    and the leader counts as having confirmed every round. Answer from `exposed`, in the
     ///    order of arrival. Remove each answered read from `reads`, and record its reply in
     ///    `served`. But if a key of the read has expired in `exposed`, and `tip` has overwritten
-    ///    or deleted it, refuse with `Behind` and record nothing, unless the client table already
+    ///    or deleted it, refuse with `ReadAgain` and record nothing, unless the client table
+    ///    already
     ///    has that outcome for the read. The client then repeats the read.
     /// 2. If reads remain queued, and all of them wait for `round + 1`, start that round: set
     ///    `round := round + 1`, and send `Confirm` with `asked_at = 0` to the other members.
@@ -282,7 +283,7 @@ impl Leader {
             if store.finds_outdated(&read.operation, clocks, &self.tip)
                 && !store.has_deferred(Author { client: read.client, request: read.request })
             {
-                answer.outcome = Outcome::Refused(Refusal::Behind);
+                answer.outcome = Outcome::Refused(Refusal::ReadAgain);
             } else {
                 self.served.insert(read.client, answer.clone());
             }

@@ -15,7 +15,7 @@ const fn growing(policy: SingleLeader) -> SingleLeader {
     SingleLeader { members: ReplicaSet::first(policy.replicas - 1), ..policy }
 }
 
-const FORCED_REMOVAL: Amended = Amended::new(Ask::RemoveReplica(0)).quorums(None, Some(1));
+const FORCED_REMOVAL: Amended = Amended::new(Ask::RemoveReplica(0)).forced();
 
 const FENCED_ASYNCHRONOUS: SingleLeader =
     SingleLeader { ack: AckRule::Asynchronous, ..electing(Election::Fenced, 2) };

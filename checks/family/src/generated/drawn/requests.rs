@@ -164,10 +164,10 @@ impl Requests {
             Operation::Transact { reads: _, writes: _, unchanged: _ } | Operation::Certify(_) => {
                 Ask::Custom(Custom(Box::leak(Box::new(self.transaction()))))
             }
-            Operation::Custom(_) => match Timed::of(example) {
-                Some(timed) => Ask::Custom(Custom(Box::leak(Box::new(self.expiring(key, &timed))))),
-                None => Ask::Custom(Custom(&())),
-            },
+            Operation::Timed(timed) => {
+                Ask::Custom(Custom(Box::leak(Box::new(self.expiring(key, timed)))))
+            }
+            Operation::Custom(_) => Ask::Custom(Custom(&())),
         }
     }
 

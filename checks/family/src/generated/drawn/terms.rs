@@ -14,8 +14,7 @@ const FOREIGN_TOKENS: [u64; 3] = [1_000, (1 << 32) + 1_000, (1 << 60) - 1];
 pub(super) struct Amendments<'a> {
     supports: &'a dyn Fn(&Request) -> bool,
     has_foreign_tokens: bool,
-    /// The write quorum and the read quorum that clients choose. A read quorum of 1 also forces the
-    /// removal of a member.
+    /// The write quorum and the read quorum that clients choose.
     quorums: (Option<u8>, Option<u8>),
     /// Whether a causal context is added to some requests, or else removed from them. `None` leaves
     /// that to the session.
@@ -35,7 +34,7 @@ impl<'a> Amendments<'a> {
                      id: _,
                      token: Token(_),
                      operation: _,
-                     terms: Terms { write_quorum: _, read_quorum: _, context: _ },
+                     terms: Terms { write_quorum: _, read_quorum: _, context: _, forced: _ },
                  }| ();
         let chooses_quorums = random.one_in(3);
         let mut quorum = || {
@@ -59,6 +58,10 @@ impl<'a> Amendments<'a> {
         };
         if self.quorums != (None, None) && (self.supports)(&request) {
             amend(&|it| it.quorums(self.quorums.0, self.quorums.1));
+        }
+        // Clients that trust a single replica for reads also force their removals.
+        if self.quorums == (None, Some(1)) && matches!(ask, Ask::RemoveReplica(_)) {
+            amend(&Amended::forced);
         }
         if self.has_foreign_tokens && random.one_in(12) {
             let token = random.pick(&FOREIGN_TOKENS);

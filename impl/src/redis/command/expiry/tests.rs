@@ -43,7 +43,7 @@ impl Store {
         };
         // A gateway repeats a read for which the leader had to delete something first.
         let reply = Some(send())
-            .filter(|it| it.outcome != Outcome::Refused(Refusal::Behind))
+            .filter(|it| it.outcome != Outcome::Refused(Refusal::ReadAgain))
             .unwrap_or_else(send);
         let answered = match reply.outcome {
             Outcome::Refused(refusal) => Err(Failure::Refused(refusal)),

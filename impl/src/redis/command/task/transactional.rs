@@ -68,15 +68,16 @@ impl Task {
             | Operation::Delete { .. }
             | Operation::Add { .. }
             | Operation::CompareAndSet { .. }
-            | Operation::Take { .. } => true,
+            | Operation::Take { .. }
+            | Operation::Timed(_) => true,
             // `TTL`
             Operation::Transact { writes, .. } => writes.is_empty(),
-            Operation::Custom(_) => Timed::of(operation).is_some(),
             Operation::AddReplica(_)
             | Operation::RemoveReplica(_)
             | Operation::Clear
             | Operation::Edit { .. }
-            | Operation::Certify(_) => false,
+            | Operation::Certify(_)
+            | Operation::Custom(_) => false,
         };
         match &self.form {
             Form::Each(each) if matches!(each.gather, Gather::Siblings) => false,

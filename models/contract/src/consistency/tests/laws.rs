@@ -187,7 +187,8 @@ fn with_keys_swapped(operation: Operation) -> Operation {
         | Operation::RemoveReplica(_)
         | Operation::Clear
         | Operation::Certify(_)
-        | Operation::Custom(_) => operation,
+        | Operation::Custom(_)
+        | Operation::Timed(_) => operation,
     }
 }
 

@@ -147,7 +147,8 @@ impl<'h> Oracle<'h> {
                 | Operation::Edit { .. }
                 | Operation::Transact { .. }
                 | Operation::Certify(_)
-                | Operation::Custom(_) => unreachable!("an update of one register"),
+                | Operation::Custom(_)
+                | Operation::Timed(_) => unreachable!("an update of one register"),
             }
             determined.insert(*update);
         }

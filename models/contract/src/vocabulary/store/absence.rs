@@ -112,7 +112,8 @@ fn written_keys(operation: &Operation) -> impl Iterator<Item = &Key> {
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
         | Operation::Edit { .. }
-        | Operation::Custom(_) => None,
+        | Operation::Custom(_)
+        | Operation::Timed(_) => None,
     };
     single.into_iter().chain(operation.writes().iter().map(|(key, _)| key))
 }

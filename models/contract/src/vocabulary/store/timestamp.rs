@@ -92,10 +92,6 @@ impl Operation {
 
     /// Completes an update that a leader is about to append: each TTL in it counts from the
     /// leader's cluster time, and that time is logged with it.
-    ///
-    /// A settled TTL is a pair of writes to its register: the duration, and then the deadline by
-    /// the clock of the replica that has settled it. A leader of an earlier release applies both in
-    /// order, so the key still gets a deadline.
     pub fn stamp(&mut self, clocks: Clocks) {
         if let Some(writes) = self.writes_mut() {
             stamp(writes, clocks);
@@ -127,14 +123,11 @@ impl Operation {
 fn stamp(writes: &mut Vec<(Key, Option<Value>)>, clocks: Clocks) {
     let Some(now) = clocks.cluster() else { return };
     let mut is_stamped = false;
-    writes.dedup_by(|(later, _), (key, value)| {
-        let ticks =
-            value.as_ref().and_then(from_now).filter(|_| key == later && key.timed().is_some());
-        if let Some(ticks) = ticks {
+    for (_, value) in writes.iter_mut().filter(|(key, _)| key.timed().is_some()) {
+        if let Some(ticks) = value.as_ref().and_then(from_now) {
             (*value, is_stamped) = (Some(clocks.after(ticks).value()), true);
         }
-        ticks.is_some()
-    });
+    }
     is_stamped |= writes.extract_if(.., |(key, _)| key.is_cluster_time()).count() > 0;
     if is_stamped {
         writes.push((Key::cluster_time(), Some(Deadline::Cluster(now).value())));

@@ -1,7 +1,7 @@
 //! Decides which requests a node accepts. Scenarios of the model checker can bypass this check, to
 //! show what would go wrong without it.
 
-use holdfast_contract::vocabulary::{Operation, Request, Timed};
+use holdfast_contract::vocabulary::{Operation, Request};
 
 use crate::Certification;
 
@@ -13,7 +13,7 @@ impl Certification {
     /// 1. Refuse the request with `Unsupported` if its options (`terms`) ask for a quorum, or carry
     ///    a causal context that is not empty.
     /// 2. Refuse the request with `Unsupported` if its operation is `Clear`, `Edit`, `AddReplica`,
-    ///    `RemoveReplica` or `Certify`, or is a `Custom` operation other than a `Timed` update.
+    ///    `RemoveReplica`, `Certify` or `Custom`.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let is_possible = match &request.operation {
@@ -23,8 +23,8 @@ impl Certification {
             | Operation::Add { .. }
             | Operation::CompareAndSet { .. }
             | Operation::Take { .. }
-            | Operation::Transact { .. } => true,
-            Operation::Custom(_) => Timed::of(&request.operation).is_some(),
+            | Operation::Transact { .. }
+            | Operation::Timed(_) => true,
             // These operations are unsupported. `Clear` cannot list the keys that it writes,
             // because other replicas may be creating keys concurrently. A key holds a plain value
             // rather than a set or a text. The members are fixed by the cluster file. Only replicas
@@ -33,7 +33,8 @@ impl Certification {
             | Operation::Edit { .. }
             | Operation::AddReplica(_)
             | Operation::RemoveReplica(_)
-            | Operation::Certify(_) => false,
+            | Operation::Certify(_)
+            | Operation::Custom(_) => false,
         };
         is_possible && request.terms.are_default()
     }

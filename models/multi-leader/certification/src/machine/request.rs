@@ -8,7 +8,7 @@ use super::state::{Asked, Replica};
 use super::step::Turn;
 use crate::{Message, SnapshotRule};
 use holdfast_contract::vocabulary::{
-    Author, ClientId, LogPosition, Operation, Outcome, Refusal, Request, RequestId, Timed, Token,
+    Author, ClientId, LogPosition, Operation, Outcome, Refusal, Request, RequestId, Token,
 };
 use holdfast_single_leader::{self as single_leader, Participant};
 
@@ -64,8 +64,8 @@ impl Turn<'_> {
             | Operation::Add { .. }
             | Operation::CompareAndSet { .. }
             | Operation::Take { .. }
-            | Operation::Transact { .. } => None,
-            Operation::Custom(_) if Timed::of(operation).is_some() => None,
+            | Operation::Transact { .. }
+            | Operation::Timed(_) => None,
             // `Clear` cannot list the keys that it writes, because other replicas may be creating
             // keys concurrently. A key holds a plain value rather than a set or a text. Only
             // replicas may submit `Certify`.
@@ -135,7 +135,7 @@ impl Turn<'_> {
     ///    table has the request, and the request's log entry is committed, answer the client with
     ///    the recorded outcome and token, and remove the request. If the table has a later request
     ///    of the same client, remove the request without an answer. A read in `asked` whose
-    ///    recorded outcome is `Behind` counts as not in the table, because its entry has only
+    ///    recorded outcome is `ReadAgain` counts as not in the table, because its entry has only
     ///    deleted expired keys.
     /// 2. For each request in `asked` that is not in the client table, check whether `exposed` has
     ///    reached the position `seen`. If so, remove the request from `asked`, and *execute* it.

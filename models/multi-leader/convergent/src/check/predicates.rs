@@ -96,7 +96,8 @@ const fn register_of(operation: &Operation) -> Option<&Key> {
         | Operation::Edit { .. }
         | Operation::Transact { .. }
         | Operation::Certify(_)
-        | Operation::Custom(_) => None,
+        | Operation::Custom(_)
+        | Operation::Timed(_) => None,
     }
 }
 

@@ -11,8 +11,8 @@ impl Convergent {
     /// # Core rule 1.4: Before the rule of any request
     /// 1. Refuse `CompareAndSet` with `Unsupported`, because two replicas could each accept one of
     ///    two conflicting requests.
-    /// 2. Also refuse `Clear`, `Transact`, `Certify` and `Custom` with `Unsupported`, and any
-    ///    request whose options (`terms`) ask for a read or write quorum.
+    /// 2. Also refuse `Clear`, `Transact`, `Certify`, `Custom` and `Timed` with `Unsupported`, and
+    ///    any request whose options (`terms`) ask for a read or write quorum.
     ///
     /// # Other settings
     /// - Any value of `register` other than `register keep-all`: a replica also refuses a `Write`,
@@ -47,7 +47,7 @@ impl Convergent {
             | Operation::Clear
             | Operation::Transact { .. }
             | Operation::Certify(_)
-            | Operation::Custom(_) => false,
+            | Operation::Custom(_) | Operation::Timed(_) => false,
         };
         is_possible && terms.write_quorum.is_none() && terms.read_quorum.is_none()
     }

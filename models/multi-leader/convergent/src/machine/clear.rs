@@ -1,6 +1,6 @@
 //! Deletes a key of any type, and overwrites a key that holds several types.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::event::Change;
 use super::step::Turn;
@@ -14,20 +14,23 @@ impl Turn<'_> {
     /// # Rule 3.5: Keys of other types
     /// 1. A `Delete` of a counter, a set or a text creates the change `Clear`, and so does a
     ///    `Write` or `Delete` of a key that holds several types. The change has the counter's sums.
-    /// 2. A request with a context removes only what the client has seen. `beside` lists the
-    ///    versions and elements that the context lacks, and the sums are left out unless the
-    ///    context has all of `delivered`. Reads of counters and sets report no context, so it
-    ///    spares nothing of these if the key has one type. Nor does an empty one spare any of a
-    ///    text then.
-    ///    If a context is not empty and lacks a version of the register, the key has become a
-    ///    counter or a set since the client's read. The answer is then `AnotherKind`.
-    /// 3. To apply `Clear`, raise `cleared` to its sums. Remove the additions to the set that are
+    /// 2. If the request has a context, the change spares what its client has not seen. For that,
+    ///    `beside` lists the versions of the register that the context lacks. It also lists the
+    ///    elements that the context lacks, if the key holds several types, or holds a text and the
+    ///    context is not empty. A read of a counter or a set alone returns no context.
+    /// 3. Refuse with `AnotherKind` if the key is only a counter or a set, and a context that is not
+    ///    empty lacks a version of the register. The key has then changed its type since the
+    ///    client's read.
+    /// 4. A counter does not record which updates its sums include. So refuse a `Write` of a key
+    ///    with a counter with `AnotherKind`, unless it has no context or one with all of
+    ///    `delivered`. A `Delete` removes the counter in any case.
+    /// 5. To apply `Clear`, raise `cleared` to its sums. Remove the additions to the set that are
     ///    in the event's past, and erase the elements of the text that were visible in that past,
     ///    except those in `beside`. Then apply it like `Replace`.
     ///
     /// # Other settings
     /// - `limit escrow`: a counter is never cleared (rule 3.5), because other replicas may be
-    ///   spending their quotas. A `Delete` of a key with only a counter gets `AnotherKind`.
+    ///   spending their quotas. A `Write` or `Delete` of its key gets `AnotherKind`.
     pub(crate) fn decide_overwrite(
         &self,
         key: &Key,
@@ -39,11 +42,12 @@ impl Turn<'_> {
         if is_register || value.is_some() && !cell.is_mixed() {
             return self.decide_write(key, value, Outcome::Done, known);
         }
-        let has_quotas = self.policy.limit == Limit::Escrow && cell.counter.is_used();
-        if has_quotas && !cell.is_mixed() {
+        let known = known.filter(|_| self.policy.register == RegisterRule::KeepAll);
+        let has_seen_all = known.is_none_or(|it| self.replica.durable.delivered.is_subset(it));
+        let keeps_counter = self.policy.limit == Limit::Escrow || value.is_some() && !has_seen_all;
+        if cell.counter.is_used() && keeps_counter {
             return Err(Outcome::Refused(Refusal::AnotherKind));
         }
-        let known = known.filter(|_| self.policy.register == RegisterRule::KeepAll);
         let mut beside = known.map_or_else(BTreeSet::new, |it| cell.register.unknown_to(it));
         let is_text = cell.kind() == Some(Kind::Text);
         let is_outdated = !beside.is_empty() && known.is_some_and(|it| !it.is_empty());
@@ -56,9 +60,7 @@ impl Turn<'_> {
             let elements = cell.set.additions().chain(visible.map(|it| it.dot));
             beside.extend(elements.filter(|dot| !known.contains(*dot)));
         }
-        // A counter does not record which updates its sums include.
-        let has_seen_all = known.is_none_or(|it| self.replica.durable.delivered.is_subset(it));
-        let sums = if has_seen_all && !has_quotas { cell.counter.sums } else { BTreeMap::new() };
+        let sums = cell.counter.sums;
         Ok((key.clone(), Change::Clear { value, sums, beside }, Outcome::Done))
     }
 }

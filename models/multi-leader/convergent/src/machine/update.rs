@@ -214,7 +214,8 @@ impl Turn<'_> {
             | Operation::Clear
             | Operation::Transact { .. }
             | Operation::Certify(_)
-            | Operation::Custom(_) => {}
+            | Operation::Custom(_)
+            | Operation::Timed(_) => {}
         }
         known
     }
@@ -255,9 +256,10 @@ impl Turn<'_> {
             Operation::Clear => Err(Outcome::Refused(Refusal::Unsupported)),
             // A transaction would not be atomic, because other replicas would receive the change of
             // each key separately.
-            Operation::Transact { .. } | Operation::Certify(_) | Operation::Custom(_) => {
-                Err(Outcome::Refused(Refusal::Unsupported))
-            }
+            Operation::Transact { .. }
+            | Operation::Certify(_)
+            | Operation::Custom(_)
+            | Operation::Timed(_) => Err(Outcome::Refused(Refusal::Unsupported)),
         }
     }
 

@@ -157,7 +157,8 @@ fn resulting(operation: &Operation, value: Option<&Value>) -> (Option<Option<Val
         | Operation::Edit { .. }
         | Operation::Transact { .. }
         | Operation::Certify(_)
-        | Operation::Custom(_) => (None, Outcome::Refused(Refusal::Unsupported)),
+        | Operation::Custom(_)
+        | Operation::Timed(_) => (None, Outcome::Refused(Refusal::Unsupported)),
         Operation::AddReplica(_) | Operation::RemoveReplica(_) => {
             (None, Outcome::Refused(Refusal::ChangeImpossible))
         }

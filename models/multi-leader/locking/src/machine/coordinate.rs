@@ -260,7 +260,8 @@ fn resulting(operation: &Operation, value: Option<Value>) -> (Option<Value>, Out
         | Operation::Edit { .. }
         | Operation::Transact { .. }
         | Operation::Certify(_)
-        | Operation::Custom(_) => (value, Outcome::Refused(Refusal::Unsupported)),
+        | Operation::Custom(_)
+        | Operation::Timed(_) => (value, Outcome::Refused(Refusal::Unsupported)),
         Operation::AddReplica(_) | Operation::RemoveReplica(_) => {
             (value, Outcome::Refused(Refusal::ChangeImpossible))
         }

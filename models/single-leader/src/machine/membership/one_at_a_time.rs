@@ -48,8 +48,8 @@ impl Leading<'_> {
     /// 4. Refuse with `Unavailable` unless a majority of the resulting members is responsive,
     ///    because the change could not be committed otherwise. The leader itself is responsive. A
     ///    follower is responsive if it is in `heard` and has `matched > 0`. The second condition is
-    ///    dropped while nothing is committed. An operator can skip this step with `read_quorum = 1`
-    ///    in the request.
+    ///    dropped while nothing is committed. An operator can skip this step by marking the
+    ///    request as `forced`.
     /// 5. A change takes effect at each replica as soon as its entry is in that replica's log, and
     ///    is undone if the entry is truncated. If the leader has no `Progress` for a replica that
     ///    is joining as a learner, it creates one with `next := last_position + 1`. The leader
@@ -85,7 +85,7 @@ impl Leading<'_> {
         }
         let splits = matches!(*operation, Operation::RemoveReplica(member) if !self.policy.failover().may_remove(self, member));
         let is_safe = !splits && self.keeps_a_quorum(operation);
-        (!is_safe && !terms.is_forced()).then_some(Refusal::Unavailable)
+        (!is_safe && !terms.forced).then_some(Refusal::Unavailable)
     }
 
     /// Whether enough of the members that result from `change` are answering the leader. Otherwise
@@ -193,7 +193,8 @@ impl Leading<'_> {
                 | Operation::Edit { .. }
                 | Operation::Transact { .. }
                 | Operation::Certify(_)
-                | Operation::Custom(_) => true,
+                | Operation::Custom(_)
+                | Operation::Timed(_) => true,
             }
     }
 

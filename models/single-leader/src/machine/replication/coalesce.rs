@@ -111,6 +111,8 @@ fn command_bytes(command: &Command) -> usize {
             transaction_bytes(operation, &executed.writes) + outcome_bytes(&executed.outcome)
         }
         Operation::Custom(request) => request.as_bytes().len(),
+        // The leader logs only its result.
+        Operation::Timed(_) => 0,
         Operation::AddReplica(_) | Operation::RemoveReplica(_) | Operation::Clear => 0,
     }
 }

@@ -69,9 +69,9 @@ impl Leading<'_> {
     ///    time.
     /// 3. If `Add` or `CompareAndSet` has written a key that has a TTL, rewrite the key's TTL
     ///    register, so that it stays valid.
-    /// 4. If the operation has set a TTL of N milliseconds from now, write the TTL register twice:
-    ///    first the text `+N`, and then the cluster time plus N. If it has set a TTL of 0, or a
-    ///    deadline that has passed, delete the key as in step 1 instead.
+    /// 4. If the operation has set a TTL of N milliseconds from now, write the text `+N` to the TTL
+    ///    register. If it has set a TTL of 0, or a deadline that has passed, delete the key as in
+    ///    step 1 instead.
     fn execute_with_ttls(&self, operation: &Operation) -> Option<Executed> {
         let is_current = self.policy.has(Safeguard::LatestDeadlineCounts);
         let store = if is_current { &self.leader.tip } else { &self.replica.exposed };
@@ -120,8 +120,8 @@ impl Leading<'_> {
 
     /// # Rule 5.11: Defer a read instead of logging the values that it returns
     /// 1. If a logged read has found a value of a client's key, its `Certify` has the outcome
-    ///    `Behind`, so the client repeats the request. The read is *deferred* while the client
-    ///    table of `tip` has that outcome for it.
+    ///    `ReadAgain`, so the client repeats the request. The read is *deferred* while the
+    ///    client table of `tip` has that outcome for it.
     /// 2. Handle a deferred read as a retry (rule 3.1) until its entry is committed, and as a read
     ///    after that. Delete no further keys for it, because that could put it off for ever.
     fn is_deferred_read(&self, client: ClientId, request: &Request) -> bool {
@@ -147,10 +147,9 @@ impl Leading<'_> {
     /// 2. If `tip` has a value for `TimeRequest`, also append its deletion.
     ///
     /// # Rule 5.13: Log the cluster time
-    /// 1. A `Certify` or `Transact` expresses a relative TTL as two writes to the TTL register:
-    ///    first the text `+N`, and then an expiry time. Replace each such pair by one write of the
-    ///    cluster time plus N.
-    /// 2. If there was such a pair, or a write to `ClusterTime`, end the operation with a write of
+    /// 1. If a `Certify` or `Transact` writes the text `+N` to a TTL register, replace that text by
+    ///    the cluster time plus N.
+    /// 2. If there was such a text, or a write to `ClusterTime`, end the operation with a write of
     ///    the cluster time to `ClusterTime`.
     fn stamp(&self, operation: &mut Operation) {
         self.leader.tip.stamp(operation, self.clocks());

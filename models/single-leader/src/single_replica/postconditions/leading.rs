@@ -316,7 +316,7 @@ impl Postconditions<'_> {
         let answering = members.intersection(was.heard.with(self.step.me)).len();
         let is_checked = self.policy.checks_changes() && members != self.was.members;
         demand(
-            !is_checked || request.terms.is_forced() || !is_begun || 2 * answering > members.len(),
+            !is_checked || request.terms.forced || !is_begun || 2 * answering > members.len(),
             "refuse a change that cannot commit",
         )
     }

@@ -144,7 +144,16 @@ impl Postconditions<'_> {
                 && !known.is_empty()
                 && cell.register.versions().iter().any(|it| !known.contains(it.dot))
         });
-        cell.is_mixed() || deletes && !has_quotas && !has_changed_type
+        let may_lack_additions = cell.kind() == Some(Kind::Counter)
+            && self.policy.register == crate::RegisterRule::KeepAll
+            && (request.terms.context.as_ref())
+                .is_some_and(|it| !self.was.durable.delivered.is_subset(it));
+        !has_quotas
+            && if cell.is_mixed() {
+                deletes || !may_lack_additions
+            } else {
+                deletes && !has_changed_type
+            }
     }
 
     fn added(&self, cell: &Cell, amount: i64) -> Outcome {
