@@ -23,14 +23,14 @@ pub(crate) fn make_folder(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Renames a folder. The new name survives a crash of the machine.
-pub(crate) fn rename_folder(from: &Path, to: &Path) -> io::Result<()> {
+/// Renames a file or a folder. The new name survives a crash of the machine.
+pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
     std::fs::rename(from, to)?;
     sync_name(to)
 }
 
 /// Syncs the folder that has `path`.
-fn sync_name(path: &Path) -> io::Result<()> {
+pub(crate) fn sync_name(path: &Path) -> io::Result<()> {
     let parent = path.parent().filter(|parent| !parent.as_os_str().is_empty());
     File::open(parent.unwrap_or(Path::new(".")))?.sync_all()
 }

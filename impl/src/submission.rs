@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError, sync_channel};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard};
 
-use holdfast_models::vocabulary::{ClientId, Key, ReplicaId, ReplicaSet, Reply, Request};
+use holdfast_models::vocabulary::{Author, ClientId, Key, ReplicaId, ReplicaSet, Reply, Request};
 use serde::Serialize;
 
 pub use crate::config::Addresses;
@@ -43,6 +43,8 @@ pub struct Submission {
     pub client: ClientId,
     /// The operation, with its request number and session token.
     pub request: Request,
+    /// An update that has to take effect before this one, unless it fails.
+    pub after: Option<Author>,
     /// The callback for the reply. It runs on the driver's thread, and must not block.
     pub answer: Answer,
 }
@@ -104,8 +106,6 @@ struct Shared {
     placement: RwLock<Option<Placement>>,
     /// Whether a transaction that only reads may miss updates that other clients have completed.
     reads_may_lag: AtomicBool,
-    /// Whether leaderless replicas keep concurrent values.
-    keeps_siblings: AtomicBool,
     is_stopping: AtomicBool,
     /// Whether the replica could serve clients at the last report.
     is_ready: AtomicBool,
@@ -159,7 +159,6 @@ impl Submitter {
             placement: RwLock::default(),
             // That is the safe assumption until the driver has reported.
             reads_may_lag: AtomicBool::new(true),
-            keeps_siblings: AtomicBool::new(false),
             is_stopping: AtomicBool::new(false),
             is_ready: AtomicBool::new(false),
             has_been_ready: AtomicBool::new(false),
@@ -372,14 +371,6 @@ impl Submitter {
 
     pub(crate) fn set_reads_may_lag(&self, may_lag: bool) {
         self.shared.reads_may_lag.store(may_lag, Ordering::Relaxed);
-    }
-
-    pub(crate) fn keeps_siblings(&self) -> bool {
-        self.shared.keeps_siblings.load(Ordering::Relaxed)
-    }
-
-    pub(crate) fn set_keeps_siblings(&self, keeps_siblings: bool) {
-        self.shared.keeps_siblings.store(keeps_siblings, Ordering::Relaxed);
     }
 }
 

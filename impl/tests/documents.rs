@@ -7,7 +7,7 @@ use holdfast_node::redis::COMMANDS;
 fn the_document_has_the_table_of_commands() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../spec-docs/nodes/clients.md");
     let document = std::fs::read_to_string(file).expect("there is a document for clients");
-    let heading = "| Command | Arguments | What it does |\n|---|---|---|\n";
+    let heading = "| Command | Arguments | Needs | What it does |\n|---|---|---|---|\n";
     let (_, rest) = document.split_once(heading).expect("it has a table of commands");
     let (table, _) = rest.split_once("\n\n").expect("the table ends");
     let mut expected = Vec::new();
@@ -16,7 +16,8 @@ fn the_document_has_the_table_of_commands() {
         // An unescaped bar would end the cell.
         let usage = command.usage.replace('|', "\\|");
         let usage = if usage.is_empty() { usage } else { format!("`{usage}`") };
-        expected.push(format!("| `{name}` | {usage} | {} |", command.summary));
+        let need = command.need().map_or("", |need| need.name());
+        expected.push(format!("| `{name}` | {usage} | {need} | {} |", command.summary));
     }
     let expected = expected.join("\n");
     assert!(table == expected, "the table should be:\n{heading}{expected}");

@@ -40,7 +40,7 @@ fn stores_without_a_common_log_refuse_transactions() {
     let mut wire = node.connect();
     wire.say(b"MULTI\r\nSET x 1\r\nWATCH x\r\nEXEC\r\nGET x\r\n");
     let refused =
-        |name| format!("-NOTSUPPORTED {name}: under this protocol each key changes on its own\r\n");
+        |name| format!("-NOTSUPPORTED {name}: {}\r\n", holdfast_node::hosted::Need::Log.advice());
     let within =
         "-NOTSUPPORTED MULTI was refused, so commands are refused until EXEC or DISCARD\r\n";
     wire.hear([&refused("MULTI"), within, &refused("WATCH"), &refused("EXEC"), "$-1\r\n"].concat());

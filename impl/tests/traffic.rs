@@ -103,7 +103,7 @@ impl Cluster {
             assert!(!matches!(reply.outcome, Outcome::Refused(_) | Outcome::Indeterminate));
             answers.lock().expect("there is one thread").push(client);
         });
-        self.nodes[0].submit(Submission { client, request, answer }, self.now);
+        self.nodes[0].submit(Submission { client, request, answer, after: None }, self.now);
     }
 
     fn round(&mut self) {

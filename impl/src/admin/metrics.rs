@@ -258,8 +258,7 @@ mod tests {
             committed: LogPosition(7),
             applied: LogPosition(5),
             matched: vec![(ReplicaId(2), LogPosition(8))],
-            members: Vec::new(),
-            in_doubt: false,
+            ..LogFacts::default()
         };
         let mut told = Vec::new();
         log(&facts, "leader", &mut |name, _, _, samples| {

@@ -123,7 +123,23 @@ impl Disk for Directory {
     }
 
     fn sync(&self, name: &str) -> io::Result<()> {
-        self.opened(name)?.sync_data()
+        let file = self.opened(name)?;
+        file.sync_data()?;
+        // An open file accepts writes after it was removed, but no restart would find them.
+        let is_there = std::fs::metadata(self.path(name));
+        #[cfg(unix)]
+        let is_there = is_there.and_then(|named| {
+            use std::os::unix::fs::MetadataExt;
+            let open = file.metadata()?;
+            let is_same = (named.dev(), named.ino()) == (open.dev(), open.ino());
+            is_same.then_some(()).ok_or_else(|| io::ErrorKind::NotFound.into())
+        });
+        is_there.map(drop).map_err(|error| {
+            let cause = format!(
+                "the file was removed, moved or replaced while the node was running ({error})"
+            );
+            io::Error::new(error.kind(), cause)
+        })
     }
 
     fn truncate(&self, name: &str, length: u64) -> io::Result<()> {

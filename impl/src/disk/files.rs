@@ -14,7 +14,7 @@ pub(crate) const FORMAT: u32 = 5;
 /// migrates.
 pub(super) const OLDEST_FORMAT: u32 = 2;
 
-pub(super) const IDENTITY: &str = "identity";
+pub(crate) const IDENTITY: &str = "identity";
 pub(super) const BOOT: &str = "boot";
 pub(super) const LOCK: &str = "lock";
 const UNFINISHED: &str = ".unfinished";

@@ -52,6 +52,7 @@ pub use evidence::Evidence;
 pub use evidence::mark_as_copy;
 pub use faulty::{CrashDamage, FaultyDisk, Injected, Operation};
 pub use files::DiskIdentity;
+pub(crate) use files::IDENTITY;
 #[cfg(any(test, fuzzing))]
 pub(crate) use files::snapshot_of;
 

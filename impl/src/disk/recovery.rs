@@ -27,6 +27,9 @@ pub(super) struct Recovered<J> {
     pub(super) sequence: u64,
     /// The length of the latest snapshot.
     pub(super) snapshot_length: u64,
+    /// The length of the earlier segments since that snapshot. There are some if the next snapshot
+    /// was interrupted.
+    pub(super) earlier: u64,
     /// The length of a torn record that was cut off.
     pub(super) cut: u64,
     pub(super) heard: Heard,
@@ -171,6 +174,7 @@ fn latest_snapshot<D: Disk, J: Journal>(
             length: 0,
             sequence: 0,
             snapshot_length: 0,
+            earlier: 0,
             cut: 0,
             heard: Heard::new(),
             is_former: false,
@@ -190,6 +194,7 @@ fn latest_snapshot<D: Disk, J: Journal>(
         length: 0,
         sequence: file.sequence,
         snapshot_length: file.length,
+        earlier: 0,
         cut: 0,
         heard: Heard::new(),
         is_former,
@@ -241,7 +246,7 @@ impl<J: Journal> Recovered<J> {
                 }
             }
         }
-        self.length = offset as u64;
+        self.earlier += std::mem::replace(&mut self.length, offset as u64);
         if is_last {
             // After a failed sync, the operating system would not write these pages again by
             // itself.
@@ -269,6 +274,7 @@ impl<J: Journal> Recovered<J> {
         let name = segment_name(self.segment);
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
         self.segment += 1;
+        self.earlier += self.length;
         self.length = begin_segment(disk, identity, self.segment, self.sequence, &self.heard)?;
         self.enter_format(false);
         Ok(())

@@ -83,7 +83,7 @@ pub struct Store<D, J> {
     /// The size from which every change is followed by a snapshot, to see whether there is room
     /// again.
     size_limit: u64,
-    /// The bytes of earlier segments that the unfinished snapshot replaces.
+    /// The bytes of earlier segments that no finished snapshot has replaced yet.
     replaced: u64,
     /// The number of the last record before this segment; 0 if it is from an earlier boot.
     begun_at: u64,
@@ -152,7 +152,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
             written: 0,
             log_limit,
             size_limit: u64::MAX,
-            replaced: 0,
+            replaced: recovered.earlier,
             begun_at: 0,
             snapshot_length: recovered.snapshot_length,
             cut: recovered.cut,

@@ -36,6 +36,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         for (from, request) in self.recovery.resume(&self.machine, &mut self.storage.store)? {
             self.step(Input::Request { from, request }, now);
         }
+        self.release_held(now);
         self.compare_with_peers(now);
         self.storage.store.hear()?;
         loop {
@@ -128,7 +129,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             self.sender.add(&self.protocol, said.send, &self.peers, timers, now);
             replies.extend(said.reply);
         }
-        self.sender.flush(&mut self.bulk, store.size(), &mut self.peers, timers, now);
+        self.sender.flush(
+            &self.protocol,
+            (&mut self.bulk, store.size()),
+            &mut self.peers,
+            timers,
+            now,
+        );
         self.bulk.flush(store.is_replacing(), &mut self.peers, now);
         if self.repeats_heartbeats() {
             self.sender.keep_alive(&mut self.peers, timers, now);

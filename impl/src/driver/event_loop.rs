@@ -63,6 +63,8 @@ impl<P: Hosted, D: Disk> EventLoop<P, D> {
         let has_datagrams = (0..batch).all(|_| self.take_datagram(host));
         let now = self.read_clocks(host);
         self.driver.fire(now);
+        // Before new requests, which would take their room.
+        self.driver.release_held(now);
         for (client, reply) in self.submitter.take_forwarded() {
             self.driver.answer(client, reply);
         }

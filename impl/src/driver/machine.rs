@@ -10,12 +10,14 @@ use std::cell::RefCell;
 
 use holdfast_models::multi_leader::convergent::{Repetitions, SavedWrite, Told};
 use holdfast_models::protocol::{Effects, Input, Readings};
-use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, RequestId, Timestamp};
+use holdfast_models::vocabulary::{
+    Author, ClientId, Dot, ReplicaId, ReplicaSet, RequestId, Timestamp,
+};
 
 use super::Driver;
 use super::recovery::Recovering;
 use crate::disk::Disk;
-use crate::hosted::{Contents, Hosted, Observation, Pace, Placement};
+use crate::hosted::{Backlog, Contents, Hosted, Observation, Pace, Placement};
 use crate::trace::Tracer;
 
 pub(super) struct Machine<P: Hosted> {
@@ -89,8 +91,16 @@ impl<P: Hosted> Machine<P> {
         self.protocol.reads_may_lag()
     }
 
-    pub(super) fn takes_siblings(&self) -> bool {
-        self.protocol.takes_siblings()
+    pub(super) fn follows(&self, earlier: Author) -> bool {
+        P::follows(&self.replica, earlier)
+    }
+
+    pub(super) fn backlog(&self) -> Option<Backlog> {
+        self.protocol.backlog(self.me, &self.replica)
+    }
+
+    pub(super) fn undecided(&self) -> Vec<Dot> {
+        P::undecided(&self.replica)
     }
 
     pub(super) fn contents(&self) -> Contents {

@@ -13,9 +13,9 @@
 //! The driver opens no socket and reads no clock. `event_loop` feeds it from a real machine
 //! ([`run`]) or from a simulated one.
 //!
-//! [`Driver`] only connects its parts: this file passes inputs in, `commit` lets outputs out, and
-//! `observing` reports. Each part owns its state, and sees the protocol through a small trait, most
-//! of which are in `views`.
+//! [`Driver`] only connects its parts: this file and `requests` pass inputs in, `commit` lets
+//! outputs out, and `observing` reports. Each part owns its state, and sees the protocol through a
+//! small trait, most of which are in `views`.
 
 mod alarms;
 mod bulk;
@@ -23,14 +23,17 @@ mod clients;
 mod clock;
 mod commit;
 mod event_loop;
+mod held;
 mod machine;
 mod observing;
 mod outbox;
 mod peers;
 mod recovery;
+mod requests;
 mod run;
 mod sender;
 mod storage;
+mod throttle;
 mod views;
 
 #[cfg(test)]
@@ -41,9 +44,7 @@ mod tests;
 use std::sync::mpsc::Receiver;
 
 use holdfast_models::protocol::{Effects, Input};
-use holdfast_models::vocabulary::{
-    ClientId, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Request,
-};
+use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, Reply};
 
 pub use alarms::ALL;
 #[cfg(any(test, fuzzing))]
@@ -58,19 +59,20 @@ use crate::config::{Limits, Timers};
 use crate::disk::{Disk, Store};
 use crate::hosted::{Hosted, Pace};
 use crate::moment::Moment;
-use crate::submission::Submission;
 use crate::trace::Tracer;
 use crate::wire::{Delivery, Wire};
 use alarms::Alarms;
 use bulk::{Arrival, Bulk};
 use clients::Clients;
 use clock::timestamp;
+use held::Held;
 use machine::Machine;
 use outbox::Outbox;
 use peers::Peers;
 use recovery::Recovery;
 use sender::Sender;
 use storage::Storage;
+use throttle::Throttle;
 
 /// Settings of a replica that do not depend on its protocol.
 #[derive(Clone, Copy, Debug)]
@@ -97,6 +99,8 @@ pub struct Driver<P: Hosted, D> {
     bulk: Bulk<P>,
     peers: Peers,
     clients: Clients,
+    held: Held,
+    throttle: Throttle,
     recovery: Recovery,
     work: Work,
 }
@@ -128,9 +132,11 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             bulk: Bulk::new(settings, store.writing()),
             storage: Storage::new(store, &settings.limits),
             outbox: Outbox::default(),
-            sender: Sender::new(),
+            sender: Sender::new(settings.me),
             peers: Peers::new(wire, &P::kinds(), settings.limits.message),
             clients: Clients::default(),
+            held: Held::default(),
+            throttle: Throttle::default(),
             work: Work::default(),
         };
         driver.collect(effects, now);
@@ -178,39 +184,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.step(Input::Message { from, message }, now);
     }
 
-    /// Handles a client's request.
-    pub fn submit(&mut self, submission: Submission, now: Moment) {
-        let Submission { client, request, answer } = submission;
-        if let Err(refusal) = self.admits(client, &request) {
-            self.work.answers += 1;
-            let outcome = Outcome::Refused(refusal);
-            let Request { id, token, terms, .. } = request;
-            return answer(Reply { request: id, outcome, token, context: terms.context });
-        }
-        self.clients.add(client, request.id, answer, now);
-        self.step(Input::Request { from: client, request }, now);
-    }
-
-    /// Admission control. Refuses a request that the protocol does not support, that finds no room
-    /// or comes too early, or that another replica has to answer.
-    fn admits(&mut self, client: ClientId, request: &Request) -> Result<(), Refusal> {
-        // The first copy may itself have filled the store.
-        let is_full = self.storage.is_full(&self.settings.limits);
-        if is_full && request.operation.may_grow() && !self.clients.has(client, request.id) {
-            return Err(Refusal::Full);
-        }
-        self.protocol.admits(request)?;
-        if self.recovery.is_resuming(&self.machine) {
-            return Err(Refusal::Behind);
-        }
-        // The replica's own redirection would wait for the disk.
-        let leader = self.storage.hangs().then(|| self.observe().facts.leader()).flatten();
-        match leader.filter(|leader| *leader != self.settings.me) {
-            Some(leader) => Err(Refusal::NotLeader { leader: Some(leader) }),
-            None => Ok(()),
-        }
-    }
-
     /// Removes the replies to clients that wait at another replica, for
     /// [`Submitter::pass_on`](crate::submission::Submitter::pass_on).
     pub(crate) fn take_strays(&mut self) -> Vec<(ClientId, Reply)> {
@@ -243,6 +216,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Informs the state machine that the node is about to stop, so that a leader can hand over to
     /// another replica immediately.
     pub fn leave(&mut self, now: Moment) {
+        self.warn_of_backlog(now);
         if let Some(timer) = self.machine.farewell() {
             self.alarms.disarm(timer);
             self.step(Input::Timeout(timer), now);
@@ -288,9 +262,14 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         !self.outbox.is_empty() && !self.alarms.are_held()
     }
 
-    /// Whether clients wait for answers, or messages are delayed or wait for the disk.
+    /// Whether clients wait for answers, messages are delayed or wait for the disk, or a live peer
+    /// lacks acknowledged updates.
     #[must_use]
-    pub(crate) fn has_more_to_say(&self) -> bool {
-        self.clients.count() > 0 || self.sender.deadline().is_some() || !self.outbox.is_empty()
+    pub(crate) fn has_more_to_say(&self, now: Moment) -> bool {
+        self.clients.count() > 0
+            || self.held.has_updates()
+            || self.sender.deadline().is_some()
+            || !self.outbox.is_empty()
+            || self.is_ahead(now)
     }
 }

@@ -107,7 +107,12 @@ fn run(mistake: Bug) -> Result<Joined, Disagreement> {
             let (token, terms) = (Token::default(), Terms::default());
             let request = Request { id: RequestId(round.into()), token, operation, terms };
             node.submit(
-                Submission { client: ClientId(client), request, answer: Box::new(|_| ()) },
+                Submission {
+                    client: ClientId(client),
+                    request,
+                    answer: Box::new(|_| ()),
+                    after: None,
+                },
                 now,
             );
         }

@@ -87,7 +87,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let (waiting, boot) = (self.waiting(), self.boot());
         let status = Status { observation, waiting, boot, ..before };
         submitter.set_reads_may_lag(self.machine.reads_may_lag());
-        submitter.set_keeps_siblings(self.machine.takes_siblings());
         submitter.publish(status.clone());
         submitter.set_placement(self.machine.placement());
         let (work, counters, messages) = (self.work(), *self.counters(), self.messages());
@@ -142,9 +141,17 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         }
     }
 
+    /// [Shows](Self::show) the store, once it has every update that may have been acknowledged.
+    pub(crate) fn inspect(&mut self, inspection: Inspection) {
+        match self.machine.undecided() {
+            awaited if awaited.is_empty() => self.show(inspection),
+            awaited => self.held.hold_look(inspection, awaited, self.alarms.checked_at()),
+        }
+    }
+
     /// Calls `inspection` with the replica's store. Drops it instead if the replica is not a
     /// member, or has not caught up with its state from before the restart.
-    pub(crate) fn inspect(&self, inspection: Inspection) {
+    pub(super) fn show(&self, inspection: Inspection) {
         let is_member = || !is_outside(&self.machine.observe().facts, self.settings.me);
         if self.recovery.has_caught_up() && !self.machine.is_in_doubt() && is_member() {
             inspection(

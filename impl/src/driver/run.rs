@@ -222,7 +222,9 @@ pub fn run<P: Hosted, D: Disk>(
             // Submissions that arrived during this commit are handled in the next round.
             continue;
         }
-        if drain_until.is_some_and(|until| now >= until || !has_more && !driver.has_more_to_say()) {
+        if drain_until
+            .is_some_and(|until| now >= until || !has_more && !driver.has_more_to_say(now))
+        {
             audience.tell(driver.report(submitter, sockets.unsent));
             return node.finish(&mut host).map_err(NodeError::Disk);
         }

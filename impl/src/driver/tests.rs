@@ -58,7 +58,7 @@ fn write(client: u64, length: usize, answer: impl FnOnce(Reply) + Send + 'static
     let operation = Operation::Write { key, value: Value::from("v".repeat(length).as_str()) };
     let (token, terms) = (Token::default(), Terms::default());
     let request = Request { id: RequestId(1), token, operation, terms };
-    Submission { client: ClientId(client), request, answer: Box::new(answer) }
+    Submission { client: ClientId(client), request, answer: Box::new(answer), after: None }
 }
 
 /// The callback for the first answer submits the second request, and then asks the node to stop.
@@ -123,9 +123,9 @@ fn a_leader_that_stops_hands_over() {
 #[test]
 fn a_node_with_waiting_clients_has_more_to_say() {
     let mut driver = driver(SingleLeader::majority(3), 3, 1 << 20);
-    assert!(!driver.has_more_to_say());
+    assert!(!driver.has_more_to_say(Moment(0)));
     driver.submit(write(1, 10, |_| {}), Clock::new().now());
-    assert!(driver.has_more_to_say());
+    assert!(driver.has_more_to_say(Moment(0)));
 }
 
 /// Otherwise a busy node would never repeat a lost message.

@@ -5,7 +5,7 @@
 //! one.
 
 use holdfast_models::protocol::Protocol;
-use holdfast_models::vocabulary::Author;
+use holdfast_models::vocabulary::{Author, Dot, ReplicaId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -48,6 +48,7 @@ views! {
     trait Routed: Batched {
         fn is_control(message: &Self::Message) -> bool;
         fn is_bulky(message: &Self::Message) -> bool;
+        fn announced(self: &Self, me: ReplicaId, message: &Self::Message) -> Vec<Dot>;
         fn needs_whole_disk(message: &Self::Message) -> bool;
         fn sign_of_life(message: &Self::Message) -> Option<Self::Message>;
         fn carried(message: &Self::Message) -> Option<Carried>;

@@ -100,7 +100,7 @@ impl<S: Read + Write> Connection<S> {
         id: u64,
         stream: Stream<S>,
         (peer, asked): (SocketAddr, Option<IpAddr>),
-        (config, scripts, has_siblings): (&Config, &Scripts, bool),
+        (config, scripts, reads_may_lag): (&Config, &Scripts, bool),
         now: Instant,
     ) -> Self {
         let limits = config.limits;
@@ -112,8 +112,8 @@ impl<S: Read + Write> Connection<S> {
             planner: Planner::new(config.transacts, scripts.clone())
                 .expiring(config.expiry)
                 .limited(config.longest_value)
-                .with_siblings(has_siblings),
-            pipeline: Pipeline::default(),
+                .lacking(config.lacks, reads_may_lag),
+            pipeline: Pipeline::new(config.update_order),
             is_active: false,
             penalty: 0,
             is_readable: true,
@@ -204,6 +204,7 @@ impl<S: Read + Write> Connection<S> {
             self.access.forget_former_users();
         }
         let size = memory_of(&arguments) + self.queued;
+        self.planner.batches = self.pipeline.batches_next_update();
         self.planner.may_write = self.access.may_write();
         let plan = match self.access.authorize(&mut arguments, users) {
             Ok(()) => self.planner.plan(arguments),
@@ -246,8 +247,10 @@ impl<S: Read + Write> Connection<S> {
     /// Whether the connection may read another command.
     fn has_room(&self) -> bool {
         let held = self.decoder.held() + self.pipeline.input() + self.kept;
-        let may_read_ahead =
-            self.access.is_known() && held <= self.share.commands && !self.pipeline.is_full();
+        let may_read_ahead = self.access.is_known()
+            && held <= self.share.commands
+            && !self.pipeline.is_full()
+            && !self.planner.awaits_exec();
         (may_read_ahead || self.pipeline.is_empty()) && self.output.len() < self.room()
     }
 
@@ -314,6 +317,10 @@ impl<S: Read + Write> Connection<S> {
             && let Some(name) = self.pipeline.first_name()
             && let Some((response, ending)) = self.pipeline.pop()
         {
+            if self.pipeline.is_empty() {
+                self.planner.on_last_response(&response);
+                self.session.database = self.planner.database();
+            }
             unsupported.observe(name, &response, self.session.peer);
             self.has_timed_out |= matches!(
                 response.code(),

@@ -11,6 +11,7 @@
 
 mod admission;
 mod budget;
+mod chains;
 mod clients;
 mod connection;
 mod counters;
@@ -44,7 +45,7 @@ use mio::Waker;
 use crate::access::Guard;
 use crate::bounds::MAX_VALUE;
 use crate::config::{Users, deadline};
-use crate::hosted::Service;
+use crate::hosted::{Need, Service, UpdateOrder};
 use crate::redis::codec::Limits;
 use crate::redis::command::Expiry;
 use crate::redis::lua::STACK;
@@ -67,6 +68,10 @@ pub struct Config {
     pub service: Service,
     /// Whether the store supports transactions on several keys.
     pub transacts: bool,
+    /// What the protocol cannot do for commands.
+    pub lacks: &'static [Need],
+    /// How the pipelined updates of a connection keep their order.
+    pub update_order: UpdateOrder,
     /// Whether keys can have deadlines.
     pub expiry: Expiry,
     /// The longest value that clients may write.
@@ -110,6 +115,8 @@ impl Config {
             seals,
             service,
             transacts: false,
+            lacks: &[],
+            update_order: UpdateOrder::default(),
             expiry: Expiry::NoLog,
             longest_value: MAX_VALUE,
             users: None,

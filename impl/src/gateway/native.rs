@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{ClientId, Outcome, Refusal, ReplicaId, Reply, Request};
+use holdfast_models::vocabulary::{Author, ClientId, Outcome, Refusal, ReplicaId, Reply, Request};
 
 use super::Config;
 use super::clients::{ClientIds, gateway_of};
@@ -181,9 +181,16 @@ impl Native {
                 if gateway_of(client) == sender && self.is_ours(ids, client, &request) =>
             {
                 ids.note_use(client);
-                self.submit(from, client, request);
+                self.submit(from, client, request, None);
             }
-            Body::Ask { client, request } => {
+            Body::AskAfter { client, request, after }
+                if sender.is_some()
+                    && gateway_of(client) == sender
+                    && self.is_ours(ids, client, &request) =>
+            {
+                self.submit(from, client, request, Some(after));
+            }
+            Body::Ask { client, request } | Body::AskAfter { client, request, .. } => {
                 let request = request.id;
                 self.send(from, sender, &Body::Stranger { from: self.me, client, request });
             }
@@ -220,7 +227,13 @@ impl Native {
     }
 
     /// Submits a request of a native client or another node.
-    fn submit(&self, from: SocketAddr, client: ClientId, mut request: Request) {
+    fn submit(
+        &self,
+        from: SocketAddr,
+        client: ClientId,
+        mut request: Request,
+        after: Option<Author>,
+    ) {
         if !fits_within(&request.operation, self.longest_value) {
             self.counters.count(Counter::DatagramsDropped);
             return;
@@ -238,7 +251,7 @@ impl Native {
         let mailbox = Arc::clone(&self.mailbox);
         let answer =
             Box::new(move |reply| mailbox.put(Letter::Native(from, client, reply, is_update)));
-        if self.submitter.submit(Submission { client, request, answer }).is_err() {
+        if self.submitter.submit(Submission { client, request, after, answer }).is_err() {
             let busy = Body::Busy { from: self.me, client, request: id };
             self.send(from, gateway_of(client), &busy);
         }

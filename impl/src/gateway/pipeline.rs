@@ -2,10 +2,12 @@
 //! observe the difference, and are answered in order.
 //!
 //! A command on keys may start before earlier commands have finished, on two conditions. The
-//! commands must have no key in common, and they must be either all reads or all updates. A
-//! transaction may also start behind earlier transactions, because their lane keeps them in order.
-//! Any other command waits for all earlier commands. A read that has overtaken an earlier one
+//! commands must have no key in common, and they must be either all reads or all updates. Any
+//! other command waits for all earlier commands. A read that has overtaken an earlier one
 //! [runs again](reads).
+//!
+//! An update must not overtake an earlier one at all. It starts early only if something else keeps
+//! the order: a [chain](super::chains), or the lane of earlier transactions.
 //!
 //! A short command can request the same long value many times, for example `MGET k k k`. The
 //! results share that value in memory, but the encoded response has a copy for each. So a long
@@ -20,6 +22,7 @@ use std::time::Instant;
 
 use holdfast_models::vocabulary::{Context, Key, LogPosition, Operation};
 
+use crate::hosted::UpdateOrder;
 use crate::redis::codec::{Arguments, Response};
 use crate::redis::command::{
     Answered, Ending, Footprint, Inspection, Local, Manner, Plan, Room, Step, Task, Transaction,
@@ -77,6 +80,9 @@ pub(super) struct Pipeline {
     /// Whether a command has failed since the last success. Then even such reads overlap, so that a
     /// dead peer costs them one deadline together. Those that succeed run again.
     is_failing: bool,
+    update_order: UpdateOrder,
+    /// The key and the start of a serial update that has just waited in vain for other replicas.
+    pub(super) timed_out: Option<(Key, Instant)>,
     /// The causal contexts that responses have revealed, until the session takes them.
     pub(super) revealed: Vec<(Key, Context)>,
 }
@@ -109,8 +115,8 @@ enum Stage {
     New(Plan, Option<Instant>),
     Running(Running),
     Looking,
-    /// In a lane, with its only key if it is a single command.
-    Transacting(Manner, Option<Key>),
+    /// In a lane.
+    Transacting(Manner),
     /// In a lane, as a single command that only reads this key.
     Reading(Key),
     /// Waiting for room for a response of this length, before it starts again.
@@ -148,6 +154,38 @@ pub(super) enum Start {
 }
 
 impl Pipeline {
+    pub(super) fn new(update_order: UpdateOrder) -> Self {
+        Self { update_order, ..Self::default() }
+    }
+
+    /// Whether the next update should be a transaction, so that it need not wait for the last one.
+    pub(super) fn batches_next_update(&self) -> bool {
+        let is_update = |last: &Entry| match &last.stage {
+            Stage::New(Plan::Task(task), _) | Stage::Running(Running { task, .. }) => {
+                task.footprint().is_update()
+            }
+            Stage::New(Plan::Transaction(_), _) | Stage::Transacting(..) => true,
+            Stage::New(..)
+            | Stage::Looking
+            | Stage::Reading(_)
+            | Stage::Postponed(..)
+            | Stage::Waiting(..)
+            | Stage::Answered(..) => false,
+        };
+        self.update_order == UpdateOrder::Batched && self.entries.back().is_some_and(is_update)
+    }
+
+    /// Whether the command is an update that names its predecessor.
+    pub(super) fn is_chained(&self, place: Place) -> bool {
+        let stage = self.index(place).and_then(|at| self.entries.get(at)).map(|it| &it.stage);
+        matches!(stage, Some(Stage::Running(running)) if self.chains(&running.task))
+    }
+
+    fn chains(&self, task: &Task) -> bool {
+        self.update_order.is_chained()
+            && task.is_one_update(self.update_order == UpdateOrder::Logged)
+    }
+
     pub(super) fn is_full(&self) -> bool {
         self.entries.len() >= MOST_COMMANDS || self.keys >= MOST_KEYS
     }
@@ -228,7 +266,7 @@ impl Pipeline {
                     if at == 0 { Room::Next(*reserved + OWN_OUTPUT) } else { Room::Behind(SHORT) };
                 let stage = match it.read_key() {
                     Some(key) => Stage::Reading(key.clone()),
-                    None => Stage::Transacting(it.manner(), it.only_key().cloned()),
+                    None => Stage::Transacting(it.manner()),
                 };
                 (stage, Some(Start::Transaction(place, it, room, deadline)))
             }
@@ -258,7 +296,7 @@ impl Pipeline {
         let (footprint, is_transaction) = match plan {
             Plan::Task(task) => (task.footprint(), false),
             Plan::Transaction(it) if it.manner_with(&self.watched) == Manner::Pipelined => {
-                (Footprint::of_transaction(it.only_key()), true)
+                (Footprint::OF_TRANSACTION, true)
             }
             Plan::Transaction(it) if at > 0 => (Footprint::of_read(it.read_key()?), false),
             Plan::Transaction(_)
@@ -274,12 +312,15 @@ impl Pipeline {
             return None;
         }
         let may_overlap = footprint.overlapping();
+        let is_chained = matches!(plan, Plan::Task(task) if self.chains(task));
+        let is_read = !footprint.is_update();
         let may_start = self.entries.iter().take(at).all(|earlier| match &earlier.stage {
             Stage::Answered(_, ending) => *ending == Ending::Open,
-            Stage::Running(earlier) => may_overlap(earlier.task.footprint()),
+            Stage::Running(Running { task, .. }) => {
+                (is_read || is_chained && self.chains(task)) && may_overlap(task.footprint())
+            }
             Stage::Reading(key) => may_overlap(Footprint::of_read(key)),
-            Stage::Transacting(manner, _) if is_transaction => *manner < Manner::Alone,
-            Stage::Transacting(_, key) => may_overlap(Footprint::of_transaction(key.as_ref())),
+            Stage::Transacting(manner) => is_transaction && *manner < Manner::Alone,
             Stage::New(..) | Stage::Looking | Stage::Postponed(..) | Stage::Waiting(..) => false,
         });
         may_start.then_some(at)
@@ -360,6 +401,13 @@ impl Pipeline {
                 if response.code().is_none() || running.task.footprint().is_update() {
                     self.revealed.append(&mut running.shown);
                 }
+                if self.update_order == UpdateOrder::Serial
+                    && running.task.footprint().is_update()
+                    && matches!(response.code(), Some("INDETERMINATE" | "NOREPLICAS" | "LOCKED"))
+                {
+                    self.timed_out =
+                        running.task.names().first().map(|key| (key.clone(), running.since));
+                }
                 let response = if running.task.put_watched(&mut self.watched) {
                     response
                 } else {
@@ -437,6 +485,18 @@ impl Pipeline {
                 | Stage::Transacting(..)
                 | Stage::Reading(_)
                 | Stage::Answered(..) => {}
+            }
+        }
+    }
+
+    /// Refuses the waiting updates that have a key which `is_affected` by a timeout. Each would
+    /// otherwise wait for a deadline of its own.
+    pub(super) fn refuse_behind_timeout(&mut self, is_affected: impl Fn(&Key) -> bool) {
+        let text = "BUSY an earlier update has waited in vain for the replicas of this key, nothing was changed";
+        for Entry { stage, .. } in &mut self.entries {
+            if matches!(stage, Stage::New(Plan::Task(task), _) if task.footprint().is_update() && task.names().iter().any(&is_affected))
+            {
+                *stage = Stage::Answered(Response::Error(text.to_owned()), Ending::Open);
             }
         }
     }

@@ -13,11 +13,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::{
-    Context, Epoch, Operation, Refusal, ReplicaId, Reply, Request, RequestId, Reserved, Token,
+    Author, Context, Epoch, Operation, Refusal, ReplicaId, Reply, Request, RequestId, Reserved,
+    Token,
 };
 
 use super::Config;
 use super::admission::Admission;
+use super::chains::Chains;
 use super::clients::ClientIds;
 use super::counters::{Counter, Counters};
 use super::mailbox::{Letter, Mailbox};
@@ -69,12 +71,15 @@ pub(super) struct Requests {
     waiting: VecDeque<(Wanted, Instant)>,
     shared_reads: SharedReads,
     admission: Admission,
+    chains: Chains,
     due: BTreeSet<(Instant, usize)>,
     finished: Vec<Finished>,
     /// Operations for the driver since it was last woken.
     submitted: usize,
     /// The present epoch of this replica.
     epoch: Epoch,
+    /// The number of followers that the present members guarantee to hold an update.
+    pub(super) guaranteed_followers: usize,
     /// The first time in this epoch at which a request was forwarded since the last answer.
     unanswered_since: Option<Instant>,
 }
@@ -107,6 +112,9 @@ struct Pending {
     noted: Option<Instant>,
     /// Whether it repeats a refused request under a new number.
     is_second: bool,
+    /// The slots of later updates of its chain that have failed. They stay unused until this one
+    /// ends, because a replica would take a new request of theirs for the end of the wait.
+    withheld: Vec<usize>,
 }
 
 impl Requests {
@@ -133,6 +141,8 @@ impl Requests {
             waiting: VecDeque::new(),
             shared_reads: SharedReads::new(config.service),
             admission: Admission::default(),
+            chains: Chains::default(),
+            guaranteed_followers: config.service.guaranteed_followers,
             due: BTreeSet::new(),
             finished: Vec::new(),
             submitted: 0,
@@ -173,6 +183,13 @@ impl Requests {
         let mut all = Vec::new();
         for finished in std::mem::take(&mut self.finished) {
             self.admission.finish(&finished, now);
+            // The next update may wait at its replica for this one, which will never be accepted.
+            if let Some((next, at)) = self.chains.on_ended(finished.owner)
+                && finished.answered.is_err()
+                && self.slots[at].pending.as_ref().is_some_and(|it| it.owner == next)
+            {
+                self.send(at, native, now);
+            }
             if let Some(next) = self.shared_reads.finish(finished, &mut all, now) {
                 self.start(next, ids, native, now);
             }
@@ -194,21 +211,46 @@ impl Requests {
         due.into_iter().chain(waiting).chain(late).min()
     }
 
+    /// Executes an update after the earlier ones that its connection has given to this method.
+    pub(super) fn ask_in_order(
+        &mut self,
+        wanted: Wanted,
+        ids: &ClientIds,
+        native: &Native,
+        now: Instant,
+    ) {
+        self.chains.add(wanted);
+        self.start_admitted(ids, native, now);
+    }
+
     /// Executes an operation.
     pub(super) fn ask(&mut self, wanted: Wanted, ids: &ClientIds, native: &Native, now: Instant) {
-        if !fits_within(&wanted.operation, self.longest_value) {
-            return self.fail(wanted.owner, Failure::TooLong);
-        }
-        let homes = wanted.operation.key().and_then(|key| self.submitter.homes(key));
-        match self.shared_reads.admit(wanted).and_then(|it| self.admission.admit(it, homes)) {
-            Some(wanted) => self.start(wanted, ids, native, now),
-            None => self.start_admitted(ids, native, now),
+        if self.admit(wanted, ids, native, now) {
+            self.start_admitted(ids, native, now);
         }
     }
 
+    /// Starts an operation, unless it has to wait. Returns whether it does.
+    fn admit(&mut self, wanted: Wanted, ids: &ClientIds, native: &Native, now: Instant) -> bool {
+        if !fits_within(&wanted.operation, self.longest_value) {
+            self.fail(wanted.owner, Failure::TooLong);
+            return false;
+        }
+        let homes = wanted.operation.key().and_then(|key| self.submitter.homes(key));
+        let admitted =
+            self.shared_reads.admit(wanted).and_then(|it| self.admission.admit(it, homes));
+        admitted.map(|wanted| self.start(wanted, ids, native, now)).is_none()
+    }
+
     fn start_admitted(&mut self, ids: &ClientIds, native: &Native, now: Instant) {
-        while let Some(wanted) = self.admission.take_next(now) {
-            self.start(wanted, ids, native, now);
+        loop {
+            if let Some(wanted) = self.chains.take_released() {
+                self.admit(wanted, ids, native, now);
+            } else if let Some(wanted) = self.admission.take_next(now) {
+                self.start(wanted, ids, native, now);
+            } else {
+                break;
+            }
         }
         while let Some(late) = self.admission.take_late(now + self.deadline / LEAST_SHARE_OF_HELD) {
             self.fail(late.owner, Failure::Busy);
@@ -270,13 +312,40 @@ impl Requests {
         let epoch = self.epoch;
         // The operation may have waited for a client id.
         let since = deadline.checked_sub(self.deadline).unwrap_or(now);
-        self.slots[at].pending =
-            Some(Pending { owner, request, attempts, since, epoch, noted: None, is_second: false });
+        self.slots[at].pending = Some(Pending {
+            owner,
+            request,
+            attempts,
+            since,
+            epoch,
+            noted: None,
+            is_second: false,
+            withheld: Vec::new(),
+        });
+        self.chains.on_begun(owner, at);
         self.send(at, native, now);
+    }
+
+    /// The unanswered update that has to take effect before that of `owner`, with its slot.
+    fn predecessor(&self, mut owner: Owner) -> Option<(usize, Author)> {
+        loop {
+            let (earlier, at) = self.chains.predecessor(owner)?;
+            let Slot { numbers, pending, .. } = &self.slots[at];
+            // The chain learns only later that an update has ended.
+            if let Some(pending) = pending.as_ref().filter(|it| it.owner == earlier) {
+                return Some((
+                    at,
+                    Author { client: numbers.client(), request: pending.request.id },
+                ));
+            }
+            owner = earlier;
+        }
     }
 
     /// Sends an operation to its replica.
     fn send(&mut self, at: usize, native: &Native, now: Instant) {
+        let owner = self.slots[at].pending.as_ref().map(|it| it.owner);
+        let after = owner.and_then(|it| self.predecessor(it)).map(|(_, author)| author);
         let slot = &mut self.slots[at];
         let client = slot.numbers.client();
         let Some(pending) = &mut slot.pending else { return };
@@ -285,7 +354,11 @@ impl Requests {
         if let Some(address) = address.and_then(|addresses| addresses.client()) {
             self.counters.count(Counter::AskedElsewhere);
             pending.attempts.on_asked(Way::Network, now);
-            let ask = Body::Ask { client, request: pending.request.clone() };
+            let request = pending.request.clone();
+            let ask = match after {
+                Some(after) => Body::AskAfter { client, request, after },
+                None => Body::Ask { client, request },
+            };
             native.send(address, Some(whom), &ask);
             if now > *self.unanswered_since.get_or_insert(now) + self.deadline / 2
                 && self.submitter.is_ready()
@@ -302,7 +375,7 @@ impl Requests {
         self.counters.count(Counter::AskedHere);
         let mailbox = Arc::clone(&self.mailbox);
         let answer = Box::new(move |reply| mailbox.put(Letter::Answer(client, reply)));
-        let submission = Submission { client, request: pending.request.clone(), answer };
+        let submission = Submission { client, request: pending.request.clone(), after, answer };
         match self.submitter.submit_one_of_several(submission) {
             Ok(()) => {
                 self.submitted += 1;
@@ -426,13 +499,12 @@ impl Requests {
     }
 
     fn finish(&mut self, at: usize, answered: Answered, answer: Option<Heard>) {
-        let Some(pending) = self.slots[at].pending.take() else { return };
+        let Some(mut pending) = self.slots[at].pending.take() else { return };
         if let Some(noted) = pending.noted {
             self.due.remove(&(noted, at));
         }
         let is_update = pending.request.operation.is_update();
-        let slot = &mut self.slots[at];
-        let holds_value = &mut slot.holds_value;
+        let holds_value = &mut self.slots[at].holds_value;
         match &answered {
             Ok(outcome) if is_update => *holds_value = longest_in(outcome) > KEPT,
             // A deletion may still take effect.
@@ -441,10 +513,11 @@ impl Requests {
             }
             Ok(_) | Err(_) => {}
         }
-        if std::mem::take(&mut slot.is_overdue) && slot.may_release() {
-            self.overdue.push(at);
-        } else {
-            self.free.push(Reverse(at));
+        let earlier = answered.is_err().then(|| self.predecessor(pending.owner)).flatten();
+        let idle = std::mem::take(&mut pending.withheld).into_iter().chain([at]);
+        match earlier.and_then(|(at, _)| self.slots[at].pending.as_mut()) {
+            Some(earlier) => earlier.withheld.extend(idle),
+            None => idle.for_each(|at| self.free_up(at)),
         }
         let seen = answer.as_ref().map_or(Token::default(), |heard| heard.token);
         let context = answer.as_ref().and_then(|heard| heard.context.clone());
@@ -453,7 +526,7 @@ impl Requests {
         let updated = match (&answered, answer) {
             (Ok(outcome), Some(Heard { from, token, .. })) if is_update && changes(outcome) => {
                 let epoch = (from == self.me).then_some(pending.epoch);
-                Some(Updated { position: token.0, epoch })
+                Some(Updated { position: token.0, epoch, guaranteed: self.guaranteed_followers })
             }
             (Ok(_) | Err(_), _) => None,
         };
@@ -470,6 +543,15 @@ impl Requests {
             updated,
             written,
         });
+    }
+
+    fn free_up(&mut self, at: usize) {
+        let slot = &mut self.slots[at];
+        if std::mem::take(&mut slot.is_overdue) && slot.may_release() {
+            self.overdue.push(at);
+        } else {
+            self.free.push(Reverse(at));
+        }
     }
 
     fn fail(&mut self, owner: Owner, failure: Failure) {
@@ -497,19 +579,19 @@ impl Requests {
             }
             self.go_on(at, next, None, native, now);
         }
-        self.start_admitted(ids, native, now);
         while let Some((_, deadline)) = self.waiting.front() {
             let is_late = *deadline <= now;
             let slot = if is_late { None } else { self.free_slot(ids) };
             if !is_late && slot.is_none() {
-                return;
+                break;
             }
-            let Some((wanted, deadline)) = self.waiting.pop_front() else { return };
+            let Some((wanted, deadline)) = self.waiting.pop_front() else { break };
             match slot {
                 Some(at) => self.begin(at, wanted, deadline, native, now),
                 None => self.fail(wanted.owner, Failure::Busy),
             }
         }
+        self.start_admitted(ids, native, now);
     }
 
     /// Replaces long outcomes that replicas remember for idle ids, by one more update each.
@@ -546,9 +628,8 @@ impl Requests {
         while let Some((wanted, _)) = self.waiting.pop_front() {
             self.fail(wanted.owner, Failure::Busy);
         }
-        for wanted in
-            Vec::from_iter(self.shared_reads.take_waiting().chain(self.admission.take_waiting()))
-        {
+        let waiting = self.shared_reads.take_waiting().chain(self.admission.take_waiting());
+        for wanted in Vec::from_iter(waiting.chain(self.chains.take_waiting())) {
             self.fail(wanted.owner, Failure::Busy);
         }
     }

@@ -283,7 +283,7 @@ impl<S: Read + Write> Server<S> {
             id,
             stream,
             (peer, asked),
-            (&self.work.config, &self.work.scripts, self.work.submitter.keeps_siblings()),
+            (&self.work.config, &self.work.scripts, self.work.submitter.reads_may_lag()),
             now,
         );
         self.connections.insert(id, connection);
@@ -355,6 +355,7 @@ impl<S: Read + Write> Server<S> {
                 | Body::Opened { .. }
                 | Body::Stranger { .. }
                 | Body::Ask { .. }
+                | Body::AskAfter { .. }
                 | Body::Piece { .. }
                 | Body::Received { .. } => {}
             }

@@ -6,11 +6,7 @@ use std::net::SocketAddr;
 use std::sync::{Mutex, PoisonError};
 
 use crate::redis::codec::Response;
-
-/// The greatest number of names, and their greatest length. Clients choose them, and each is a time
-/// series.
-const MOST_NAMES: usize = 256;
-const LONGEST_NAME: usize = 32;
+use crate::redis::command::label;
 
 /// How often each unsupported command was sent.
 #[derive(Debug, Default)]
@@ -30,18 +26,8 @@ impl Unsupported {
 
     /// The error's text is not logged, because it can quote a client's data.
     fn count(&self, name: &str, client: SocketAddr) {
-        let plain = |it: char| {
-            if it.is_ascii_alphanumeric() || "|.-".contains(it) {
-                it.to_ascii_lowercase()
-            } else {
-                '_'
-            }
-        };
-        let mut command: String = name.chars().take(LONGEST_NAME).map(plain).collect();
+        let command = label(name);
         let mut counts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if counts.len() >= MOST_NAMES && !counts.contains_key(&command) {
-            command = "other".to_owned();
-        }
         if !counts.contains_key(&command) {
             tracing::warn!(command, %client, "a client has used an unsupported command, and its library may hide the error");
         }
@@ -50,20 +36,5 @@ impl Unsupported {
 
     pub(crate) fn counts(&self) -> BTreeMap<String, u64> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn clients_can_neither_break_a_label_nor_add_labels_without_end() {
-        let (unsupported, client) = (Unsupported::default(), SocketAddr::from(([127, 0, 0, 1], 1)));
-        for at in 0..MOST_NAMES + 2 {
-            unsupported.observe("", &Response::unknown(format!("A\"}}\n{at}"), ""), client);
-        }
-        let counts = unsupported.counts();
-        assert_eq!((counts.len(), counts["a___0"], counts["other"]), (MOST_NAMES + 1, 1, 2));
     }
 }

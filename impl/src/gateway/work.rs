@@ -141,6 +141,12 @@ impl Work {
             self.acknowledged = Token::default();
         }
         self.requests.set_epoch(self.status.facts().epoch());
+        self.requests.guaranteed_followers = self.guaranteed_followers();
+    }
+
+    fn guaranteed_followers(&self) -> usize {
+        let log = self.status.facts().log();
+        log.map_or(self.config.service.guaranteed_followers, |log| log.guaranteed_followers)
     }
 
     pub(super) fn next_due(&self) -> Option<Instant> {
@@ -194,6 +200,13 @@ impl Work {
     ) -> bool {
         let mut begun = false;
         connection.pipeline.reads_alone = self.read_order() == ReadOrder::Serial;
+        if let Some((key, since)) = connection.pipeline.timed_out.take()
+            && now > since + self.config.deadline / 4
+        {
+            let homes = self.submitter.homes(&key);
+            connection.pipeline.refuse_behind_timeout(|key| self.submitter.homes(key) == homes);
+            begun = true;
+        }
         if let Some(place) = connection.reserve() {
             begun = true;
             if let Some(operations) = connection.pipeline.resume(place) {
@@ -346,7 +359,11 @@ impl Work {
             let owner = Owner { connection: connection.session.id, place, index };
             let terms = connection.session.terms(&operation, known.as_ref(), coordination);
             let wanted = Wanted { owner, operation, seen, terms, deadline };
-            self.requests.ask(wanted, &self.ids, &self.native, now);
+            if connection.pipeline.is_chained(place) {
+                self.requests.ask_in_order(wanted, &self.ids, &self.native, now);
+            } else {
+                self.requests.ask(wanted, &self.ids, &self.native, now);
+            }
         }
     }
 
@@ -399,8 +416,8 @@ impl Work {
         now: Instant,
     ) -> bool {
         let Some((place, wait, until)) = connection.pipeline.waiting() else { return false };
-        let guaranteed = self.config.service.guaranteed_followers;
-        let held = Wait::held(&self.status, guaranteed, connection.session.updated);
+        let held =
+            Wait::held(&self.status, self.guaranteed_followers(), connection.session.updated);
         let is_over =
             held.by >= wait.followers || !held.may_grow || until.is_some_and(|at| at <= now);
         if is_over {

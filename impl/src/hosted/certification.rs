@@ -11,7 +11,10 @@ use holdfast_models::vocabulary::{
 };
 
 use super::single_leader::LONGEST_LOG;
-use super::{Carried, Contents, Facts, Hosted, Observation, OrderFacts, Pace, Service, Snapshot};
+use super::{
+    Carried, Contents, Facts, Hosted, Need, Observation, OrderFacts, Pace, Service, Snapshot,
+    UpdateOrder,
+};
 use crate::config::{Patience, Timers};
 
 impl Hosted for Certification {
@@ -20,6 +23,8 @@ impl Hosted for Certification {
     const KINDS: &'static [&'static str] = Message::LABELS;
 
     const TRANSACTS: bool = true;
+
+    const UPDATE_ORDER: UpdateOrder = UpdateOrder::Batched;
 
     const EXPIRES: bool = true;
 
@@ -145,6 +150,10 @@ impl Hosted for Certification {
             Message::End(_) => true,
             Message::EndsAt(_, position) => *position < LONGEST_LOG,
         }
+    }
+
+    fn lacks(&self) -> &'static [Need] {
+        &[Need::Sets, Need::Leader, Need::Calls]
     }
 
     /// Outcomes are part of the log, so a request may be retried at any replica.

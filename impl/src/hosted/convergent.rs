@@ -2,18 +2,23 @@
 
 use holdfast_models::multi_leader::convergent::{
     Baseline, Convergent, Durable, Fork, Message, Propagation, Repetitions, Replica, SavedWrite,
-    Timer, Told, bytes_of,
+    Timer, Told, Topology, bytes_of,
 };
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{ClientId, Context, Refusal, ReplicaId, Request, RequestId};
+use holdfast_models::vocabulary::{
+    Author, ClientId, Context, Dot, Refusal, ReplicaId, Request, RequestId,
+};
 
 use super::cells::CellObserver;
 use super::plausible::Plausible;
-use super::{CellFacts, Contents, Coordination, Facts, Hosted, Observation, Service};
+use super::{
+    Backlog, CellFacts, Contents, Coordination, Facts, Hosted, Need, Observation, Service,
+    UpdateOrder,
+};
 use crate::config::{Patience, Timers};
 
-/// Updates longer than this are sent one message at a time: a replica that misses others asks for
-/// them.
+/// Repetitions longer than this are sent one message at a time: a replica that still misses updates
+/// asks again.
 const BULK: usize = 8 << 10;
 
 impl Hosted for Convergent {
@@ -22,6 +27,36 @@ impl Hosted for Convergent {
     const KINDS: &'static [&'static str] = Message::LABELS;
 
     const NAMES_UPDATES: bool = true;
+
+    const UPDATE_ORDER: UpdateOrder = UpdateOrder::Local;
+
+    fn lacks(&self) -> &'static [Need] {
+        &[Need::Agreement, Need::Log, Need::Leader, Need::Calls]
+    }
+
+    /// A recovering replica accepts no update.
+    fn follows(replica: &Replica, earlier: Author) -> bool {
+        Self::is_in_doubt(replica)
+            || Self::last_request(replica, earlier.client) >= Some(earlier.request)
+    }
+
+    /// Replicas that exchange states confirm nothing.
+    fn backlog(&self, me: ReplicaId, replica: &Replica) -> Option<Backlog> {
+        let last = replica.durable.delivered.counter(me);
+        // After a restart, only the events that are kept show what the others have.
+        let oldest = replica.durable.events.after(Some(&Dot { replica: me, counter: 0 })).next();
+        let all_have =
+            oldest.filter(|(dot, _)| dot.replica == me).map_or(last, |(dot, _)| dot.counter - 1);
+        let known = |id| replica.known.get(&id).map_or(0, |it| it.counter(me)).max(all_have);
+        let confirmed = self.neighbours(me).iter().map(|id| (id, known(id))).collect();
+        (self.propagation == Propagation::Events).then_some(Backlog { last, confirmed })
+    }
+
+    fn announced(&self, me: ReplicaId, message: &Message) -> Vec<Dot> {
+        let Message::Events(events) = message else { return Vec::new() };
+        let is_first_hand = |dot: &Dot| dot.replica == me || self.topology != Topology::AllToAll;
+        events.iter().map(|event| event.dot).filter(is_first_hand).collect()
+    }
 
     fn kind(message: &Message) -> usize {
         message.number()

@@ -3,7 +3,9 @@
 use holdfast_models::leaderless::Register;
 use holdfast_models::multi_leader::home_region::Record;
 use holdfast_models::multi_leader::{convergent, locking};
-use holdfast_models::vocabulary::{Epoch, Key, LogPosition, Map, ReplicaId, StateMachine};
+use holdfast_models::vocabulary::{
+    Epoch, Key, LogPosition, Map, ReplicaId, ReplicaSet, StateMachine,
+};
 use serde::Serialize;
 
 use super::Printed;
@@ -55,6 +57,12 @@ pub struct LogFacts {
     pub matched: Vec<(ReplicaId, LogPosition)>,
     /// The voting members.
     pub members: Vec<ReplicaId>,
+    /// The members that store data.
+    #[serde(skip)]
+    pub holders: ReplicaSet,
+    /// The number of followers that hold every update which these members acknowledge.
+    #[serde(skip)]
+    pub guaranteed_followers: usize,
     /// Whether the replica is recovering, because its disk may have lost synced data. Meanwhile it
     /// neither leads, votes nor answers reads.
     #[serde(skip_serializing_if = "std::ops::Not::not")]

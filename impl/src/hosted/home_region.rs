@@ -11,7 +11,8 @@ use holdfast_models::vocabulary::{
 };
 
 use super::{
-    Carried, Contents, Coordination, Facts, Hosted, Observation, Placement, RegionFacts, Service,
+    Backlog, Carried, Contents, Coordination, Facts, Hosted, Need, Observation, Placement,
+    RegionFacts, Service,
 };
 use crate::bounds::CLIENTS_OF_A_REPLICA;
 use crate::config::{Patience, Timers};
@@ -165,6 +166,20 @@ impl Hosted for HomeRegion {
             reads_compete: false,
             reports_aborts: false,
         }
+    }
+
+    fn lacks(&self) -> &'static [Need] {
+        &[Need::Sets, Need::Log, Need::Leader, Need::Calls]
+    }
+
+    fn backlog(&self, me: ReplicaId, replica: &Replica) -> Option<Backlog> {
+        let last = replica.durable.applied.get(&me).copied().unwrap_or_default();
+        // After a restart, only the entries that are kept show what the others have.
+        let all_have = replica.durable.entries.first().map_or(last, |it| it.saturating_sub(1));
+        let others = ReplicaSet::first(self.replicas).without(me).iter();
+        let confirmed =
+            others.map(|id| (id, replica.known.get(&id).map_or(0, |it| *it).max(all_have)));
+        Some(Backlog { last, confirmed: confirmed.collect() })
     }
 
     fn reads_may_lag(&self) -> bool {

@@ -8,7 +8,7 @@ use holdfast_models::vocabulary::{Refusal, ReplicaId, Request, Version};
 
 use super::observer::Observer;
 use super::{
-    Contents, Coordination, Facts, Hosted, Observation, Placement, RegisterFacts, Service,
+    Contents, Coordination, Facts, Hosted, Need, Observation, Placement, RegisterFacts, Service,
 };
 use crate::config::{Patience, Timers};
 
@@ -160,8 +160,13 @@ impl Hosted for Leaderless {
         }
     }
 
-    fn takes_siblings(&self) -> bool {
-        self.keeps_siblings()
+    fn lacks(&self) -> &'static [Need] {
+        use Need::{Calls, Counters, Leader, Log, Sets};
+        if self.agreement == Agreement::Nothing {
+            &[Counters, Need::Agreement, Sets, Log, Leader, Calls]
+        } else {
+            &[Sets, Log, Leader, Calls]
+        }
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {

@@ -1,10 +1,16 @@
 //! Runs the locking protocol (two-phase commit with locks) on a node.
 
-use holdfast_models::multi_leader::locking::{Locking, Message, Replica, Timer, Told, Transaction};
+use holdfast_models::multi_leader::locking::{
+    Claim, Locking, Message, Replica, Timer, Told, Transaction,
+};
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId};
+use holdfast_models::vocabulary::{
+    ClientId, Dot, Refusal, ReplicaId, ReplicaSet, Request, RequestId,
+};
 
-use super::{Contents, Coordination, Facts, Hosted, LockFacts, Observation, Placement, Service};
+use super::{
+    Contents, Coordination, Facts, Hosted, LockFacts, Need, Observation, Placement, Service,
+};
 use crate::config::{Patience, Timers};
 
 /// A bound on logical times and lock counts: at a billion a second it is reached after thirty
@@ -79,8 +85,10 @@ impl Hosted for Locking {
             | Message::Prepare { transaction, grant, key: _, change: _ } => {
                 could_be(transaction) && *grant < LATEST
             }
-            Message::Lock(transaction, _)
-            | Message::Prepared(transaction)
+            Message::Lock(Claim { since, transaction }, _) => {
+                could_be(transaction) && *since <= transaction.time
+            }
+            Message::Prepared(transaction)
             | Message::Refused(transaction)
             | Message::Decided { transaction, .. }
             | Message::Applied(transaction)
@@ -108,6 +116,15 @@ impl Hosted for Locking {
             reads_compete: false,
             reports_aborts: true,
         }
+    }
+
+    fn lacks(&self) -> &'static [Need] {
+        &[Need::Sets, Need::Log, Need::Leader, Need::Calls]
+    }
+
+    fn undecided(replica: &Replica) -> Vec<Dot> {
+        let prepared = replica.durable.prepared.iter().map(|(_, it)| it.transaction);
+        prepared.map(|it| Dot { replica: it.coordinator, counter: it.time }).collect()
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {

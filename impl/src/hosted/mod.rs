@@ -1,6 +1,7 @@
 //! Adapts each protocol so that a node can run it. Besides the state machine, a node needs some
 //! further functions from each protocol, and this module defines the interface for them.
 
+mod backlog;
 mod cells;
 mod convergent;
 mod certification;
@@ -9,6 +10,7 @@ mod guarantee;
 mod home_region;
 mod leaderless;
 mod locking;
+mod need;
 mod observer;
 mod plausible;
 mod printed;
@@ -21,17 +23,19 @@ mod layout;
 use holdfast_models::multi_leader::convergent::{Baseline, Fork, Repetitions, SavedWrite, Told};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
-    Author, ClientId, Epoch, Key, LogEntry, LogPosition, Refusal, ReplicaId, ReplicaSet, Request,
-    RequestId, Sequence, StateMachine, Timestamp,
+    Author, ClientId, Dot, Epoch, Key, LogEntry, LogPosition, Refusal, ReplicaId, ReplicaSet,
+    Request, RequestId, Sequence, StateMachine, Timestamp,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+pub use backlog::Backlog;
 pub use cells::CellObserver;
 pub use facts::{
     CellFacts, Contents, Facts, LockFacts, LogFacts, Observation, OrderFacts, RegionFacts,
     RegisterFacts,
 };
+pub use need::Need;
 pub use printed::Printed;
 pub use variants::{variant, variants};
 
@@ -91,6 +95,9 @@ pub trait Hosted:
     /// Whether the protocol supports transactions on several keys.
     const TRANSACTS: bool = false;
 
+    /// How the pipelined updates of a connection keep their order.
+    const UPDATE_ORDER: UpdateOrder = UpdateOrder::Serial;
+
     /// Whether keys can have deadlines, in ticks of the leader's clock.
     const EXPIRES: bool = false;
 
@@ -126,9 +133,26 @@ pub trait Hosted:
         false
     }
 
-    /// Whether a `Take` may delete concurrent values, which its client could not be shown.
-    fn takes_siblings(&self) -> bool {
-        false
+    /// What the protocol cannot do for commands. It may refuse other requests too.
+    fn lacks(&self) -> &'static [Need] {
+        &[]
+    }
+
+    /// Whether any update that the replica accepts now takes effect after the update `earlier`.
+    /// Only protocols whose updates are [chained](UpdateOrder::is_chained) are asked.
+    fn follows(_replica: &Self::Replica, _earlier: Author) -> bool {
+        true
+    }
+
+    /// The progress of the peers, if replica `me` acknowledges updates before it replicates them.
+    fn backlog(&self, _me: ReplicaId, _replica: &Self::Replica) -> Option<Backlog> {
+        None
+    }
+
+    /// The updates that may have been acknowledged although the replica's store does not show them
+    /// yet, each by its coordinator and number.
+    fn undecided(_replica: &Self::Replica) -> Vec<Dot> {
+        Vec::new()
     }
 
     /// Whether a replica takes part without recovering first, even if its disk has lost data.
@@ -273,6 +297,12 @@ pub trait Hosted:
     /// Whether a message is so long that only one at a time is sent, and repetitions are dropped.
     fn is_bulky(message: &Self::Message) -> bool;
 
+    /// The updates in a message that replica `me` is the first to tell the receiver. A message
+    /// with such an update that was not sent before is no repetition, even if it is bulky.
+    fn announced(&self, _me: ReplicaId, _message: &Self::Message) -> Vec<Dot> {
+        Vec::new()
+    }
+
     /// The store and the log entries in a bulky message that is a snapshot. They travel in pieces,
     /// so no limit applies to their length.
     fn snapshot_in(_message: &mut Self::Message) -> Option<Snapshot<'_>> {
@@ -405,12 +435,34 @@ pub trait Hosted:
 /// Gives the replicas that are in charge of a key.
 pub(crate) type Placement = Box<dyn Fn(&Key) -> ReplicaSet + Send + Sync>;
 
+/// How the pipelined updates of a connection are made to take effect in order.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum UpdateOrder {
+    /// Each names its predecessor, and waits at the leader until that is in the log.
+    #[default]
+    Logged,
+    /// Each names its predecessor, and waits at the node's own replica until that is applied.
+    Local,
+    /// They are committed together as transactions, because any single one may abort.
+    Batched,
+    /// Each waits for the answer to its predecessor, because different keys have no common order.
+    Serial,
+}
+
+impl UpdateOrder {
+    /// Whether an update names its predecessor, instead of waiting for its answer.
+    #[must_use]
+    pub const fn is_chained(self) -> bool {
+        matches!(self, Self::Logged | Self::Local)
+    }
+}
+
 /// What clients can rely on at any node of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Service {
     /// Which replicas answer requests.
     pub coordination: Coordination,
-    /// The number of followers that hold every acknowledged update, in any run.
+    /// The number of followers that hold every acknowledged update, if the members never change.
     pub guaranteed_followers: usize,
     /// Whether concurrent reads of a key make each other fail, as the ballots of Paxos do.
     pub reads_compete: bool,

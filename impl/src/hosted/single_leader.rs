@@ -10,7 +10,7 @@ use holdfast_models::single_leader::{
     Remembered, Replica, Role, SingleLeader, Timer,
 };
 use holdfast_models::vocabulary::{
-    ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId, StateMachine, Timestamp,
+    Author, ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId, StateMachine, Timestamp,
 };
 
 pub(super) use plausible::LONGEST_LOG;
@@ -18,7 +18,8 @@ use plausible::{is_plausible, names_possible_members};
 
 use super::guarantee::guaranteed_followers;
 use super::{
-    Carried, Contents, Coordination, Facts, Hosted, LogFacts, Observation, Pace, Service, Snapshot,
+    Backlog, Carried, Contents, Coordination, Facts, Hosted, LogFacts, Need, Observation, Pace,
+    Service, Snapshot, UpdateOrder,
 };
 use crate::config::{Patience, Timers};
 
@@ -32,7 +33,30 @@ impl Hosted for SingleLeader {
 
     const TRANSACTS: bool = true;
 
+    const UPDATE_ORDER: UpdateOrder = UpdateOrder::Logged;
+
     const EXPIRES: bool = true;
+
+    fn lacks(&self) -> &'static [Need] {
+        &[Need::Sets, Need::Calls]
+    }
+
+    /// Only a leader accepts updates.
+    fn follows(participant: &Participant, earlier: Author) -> bool {
+        let Participant::Replica(replica) = participant else { return true };
+        let Role::Leader(leader) = &replica.role else { return true };
+        leader.tip.answered(earlier.client).is_some_and(|last| last.request >= earlier.request)
+    }
+
+    fn backlog(&self, me: ReplicaId, participant: &Participant) -> Option<Backlog> {
+        let (Participant::Replica(replica), AckRule::Asynchronous) = (participant, self.ack) else {
+            return None;
+        };
+        let Role::Leader(leader) = &replica.role else { return None };
+        let followers = replica.members.difference(self.without_data()).without(me).iter();
+        let confirmed = followers.map(|id| (id, leader.matched(id).0)).collect();
+        Some(Backlog { last: replica.durable.log.last_position().0, confirmed })
+    }
 
     fn used_numbers(remembered: &Self::Durable, me: ReplicaId) -> Option<u64> {
         let durable = remembered.durable()?;
@@ -217,7 +241,7 @@ impl Hosted for SingleLeader {
     }
 
     fn service(&self) -> Service {
-        let guaranteed_followers = guaranteed_followers(self);
+        let guaranteed_followers = guaranteed_followers(self, self.members);
         Service {
             coordination: Coordination::Leader,
             guaranteed_followers,
@@ -242,10 +266,10 @@ impl Hosted for SingleLeader {
         match participant {
             // Such a witness gets no entries, so it would never learn that it has joined.
             Participant::Witness(replica) if !self.without_data().is_subset(self.members) => {
-                observe(replica, ReplicaSet::EMPTY)
+                observe(self, replica, ReplicaSet::EMPTY)
             }
             Participant::Replica(replica) | Participant::Witness(replica) => {
-                observe(replica, replica.members)
+                observe(self, replica, replica.members)
             }
             Participant::Monitor(Monitor { seen: registry })
             | Participant::Controller(Controller { registry }) => {
@@ -272,7 +296,7 @@ impl Hosted for SingleLeader {
     }
 }
 
-fn observe(replica: &Replica, members: ReplicaSet) -> Observation {
+fn observe(policy: &SingleLeader, replica: &Replica, members: ReplicaSet) -> Observation {
     let (role, matched) = match &replica.role {
         Role::Follower => ("follower", Vec::new()),
         Role::Candidate(_) => ("candidate", Vec::new()),
@@ -289,6 +313,8 @@ fn observe(replica: &Replica, members: ReplicaSet) -> Observation {
         applied: replica.exposed.applied.position,
         matched,
         members: members.iter().collect(),
+        holders: members.difference(policy.without_data()),
+        guaranteed_followers: guaranteed_followers(policy, members),
         in_doubt: replica.doubt.is_some(),
     };
     Observation { role, facts: Facts::Log(facts) }

@@ -245,6 +245,7 @@ impl Client {
             | Body::TooLong { .. }
             | Body::Stranger { .. }
             | Body::Ask { .. }
+            | Body::AskAfter { .. }
             | Body::Open { .. }
             | Body::Opened { .. }
             | Body::Piece { .. }

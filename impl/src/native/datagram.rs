@@ -16,7 +16,7 @@
 //! number, and a client ignores a second answer.
 
 use holdfast_models::vocabulary::{
-    ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Value,
+    Author, ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Value,
 };
 use postcard::ser_flavors::Size;
 use serde::{Deserialize, Serialize};
@@ -115,6 +115,16 @@ pub enum Body {
         /// The indices of the pieces.
         pieces: Vec<u32>,
     },
+    /// An update that a node forwards. The receiver holds it back until its replica has accepted
+    /// the update `after`, and otherwise treats it as [`Self::Ask`].
+    AskAfter {
+        /// The id of the sending client.
+        client: ClientId,
+        /// The update.
+        request: Request,
+        /// The previous update of the same Redis connection, which has no answer yet.
+        after: Author,
+    },
 }
 
 impl Body {
@@ -124,7 +134,9 @@ impl Body {
     /// The request that this message asks or answers. No other message can be long.
     pub(super) const fn request(&self) -> Option<(ClientId, RequestId)> {
         match self {
-            Self::Ask { client, request } => Some((*client, request.id)),
+            Self::Ask { client, request } | Self::AskAfter { client, request, .. } => {
+                Some((*client, request.id))
+            }
             Self::Answer { client, reply, .. } => Some((*client, reply.request)),
             Self::Open { .. }
             | Self::Opened { .. }

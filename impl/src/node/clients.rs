@@ -57,7 +57,16 @@ pub fn gateway_config<P: Hosted>(
     };
     let usual = Config::new(seals(cluster, keys, me), protocol.service());
     let (longest_value, deadline) = (cluster.longest_value(), cluster.deadline());
-    Config { transacts: P::TRANSACTS, expiry, longest_value, deadline, ..usual }
+    let (lacks, update_order) = (protocol.lacks(), P::UPDATE_ORDER);
+    Config {
+        transacts: P::TRANSACTS,
+        lacks,
+        update_order,
+        expiry,
+        longest_value,
+        deadline,
+        ..usual
+    }
 }
 
 pub(super) fn serve_clients(

@@ -190,7 +190,7 @@ impl Node {
             None => None,
         };
         // A client may connect before the driver's first report.
-        submitter.set_keeps_siblings(protocol.takes_siblings());
+        submitter.set_reads_may_lag(protocol.reads_may_lag());
         let config = gateway_config(&protocol, cluster, keys, me);
         let settings =
             Settings { me, timers: cluster.timers, limits: cluster.limits, seed: boot.salt };

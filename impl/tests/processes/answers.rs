@@ -54,16 +54,17 @@ fn commands_on_several_keys_are_atomic_with_a_common_log() {
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn commands_beyond_a_transaction_go_key_by_key_up_to_the_limit_of_an_answer() {
+fn values_beyond_a_transaction_are_read_key_by_key_up_to_the_limit_of_an_answer() {
     // An unoptimised node on a busy machine takes seconds for such values, and a repeated `DEL`
     // would count fewer keys.
     let timers = "[clients]\ndeadline = \"60s\"\n[timers]\nsuspect = \"5s\"";
     let processes = started("single-leader", "long-answer", timers);
     let leader = processes.elected(&[0, 1, 2]);
     let long = "v".repeat(600_000);
-    let written = ["MSET", "a", &long, "b", &long, "c", &long];
     for replica in [leader, (leader + 1) % 3] {
-        assert_eq!(processes.ask_again(replica, &written), "+OK");
+        for key in ["a", "b", "c"] {
+            assert_eq!(processes.ask_again(replica, &["SET", key, &long]), "+OK");
+        }
         assert_eq!(processes.ask_again(replica, &["MGET", "a", "b", "c"]), "*3");
         let often = [&["MGET"][..], &["a"; 700]].concat();
         let answer = processes.ask_again(replica, &often);
@@ -104,7 +105,7 @@ fn a_restarted_node_counts_no_keys_before_it_has_applied_its_log() {
     processes.wait("it runs", |of| of.ask(1, &["PING"]).is_ok());
     for command in [&["DBSIZE"][..], &["SCAN", "0"]] {
         let answer = processes.ask(1, command).expect("it runs");
-        assert!(answer.starts_with("-BEHIND"), "{answer}");
+        assert!(answer.starts_with("-NOLEADER"), "{answer}");
     }
     processes.start(0);
     assert_eq!(processes.ask_again(1, &["DBSIZE"]), ":1");

@@ -51,7 +51,7 @@ fn commands_between_multi_and_exec_are_atomic() {
     assert!(one.ask("BOGUS", 1)[0].starts_with("-ERR unknown command"));
     assert!(one.ask("EXEC", 1)[0].starts_with("-EXECABORT"));
     said(&mut one, &[("MULTI", "+OK"), ("MULTI", "-ERR MULTI calls can not be nested")]);
-    said(&mut one, &[("FLUSHALL", "-ERR Command not allowed inside a transaction")]);
+    said(&mut one, &[("FLUSHDB", "-ERR Command not allowed inside a transaction")]);
     assert!(one.ask("EXEC", 1)[0].starts_with("-EXECABORT"));
     assert_eq!(other.ask("GET x", 2), ["$2", "10"], "nothing of it was done");
     said(&mut one, &[("EXEC", "-ERR EXEC without MULTI")]);

@@ -25,6 +25,7 @@ mod locks;
 mod lost_disk;
 mod names;
 mod operations;
+mod ordinary;
 mod other_hosts;
 mod reenact;
 mod relay;

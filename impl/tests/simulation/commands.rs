@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use holdfast_models::vocabulary::ReplicaId;
 use holdfast_node::bounds::MAX_KEY;
+use holdfast_node::hosted::Need;
 use holdfast_node::random::Random;
 use holdfast_node::redis::{Command, Kind};
 
@@ -203,10 +204,10 @@ fn typed(
     })
 }
 
-/// The command that reads all of a key.
-pub(crate) fn read(key: &str) -> Words {
+/// The command that reads all of a key. If the protocol `lacks` sets, `GET` has to find nothing.
+pub(crate) fn read(key: &str, lacks: &[Need]) -> Words {
     words(&match key.split(':').next() {
-        Some("set") => format!("smembers {key}"),
+        Some("set") if !lacks.contains(&Need::Sets) => format!("smembers {key}"),
         Some("hash") => format!("hgetall {key}"),
         Some("zset") => format!("zrange {key} 0 -1 withscores"),
         _ => format!("get {key}"),

@@ -91,7 +91,12 @@ impl Author {
         let site = if moves { random.below(world.sites.len() as u64) as usize } else { self.site };
         let (reply, replies) = channel();
         let answer = Box::new(move |it| _ = reply.send(it));
-        world.sites[site].submit(Submission { client: self.id, request: request.clone(), answer });
+        world.sites[site].submit(Submission {
+            client: self.id,
+            request: request.clone(),
+            answer,
+            after: None,
+        });
         self.asking = Some(Asking { request, at, site, since: world.now, replies });
         Ok(())
     }

@@ -258,8 +258,9 @@ fn audit<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) {
         }
         world.settle(RETRIED_AFTER);
     }
+    let lacks = world.plan.policy.lacks();
     let mut reads: Vec<_> =
-        world.reference.keys().iter().map(|key| super::commands::read(key)).collect();
+        world.reference.keys().iter().map(|key| super::commands::read(key, lacks)).collect();
     reads.push(words(&format!("get {COUNTER}")));
     let Some(id) = members.iter().last() else { return };
     if let Err(reason) =

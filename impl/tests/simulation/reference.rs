@@ -376,6 +376,8 @@ fn on_set(item: &mut Option<Item>, name: &str, arguments: &[&str]) -> Response {
         ("sismember", [member]) => Response::Integer(members.contains(*member).into()),
         ("scard", []) => Response::Integer(members.len() as i64),
         ("smembers", []) => Response::Array(members.iter().map(Response::bulk).collect()),
+        // Only a protocol without sets is asked this, and it has refused every addition.
+        ("get", []) => Response::Nil,
         _ => unreachable!("no client sends {name} {arguments:?}"),
     }
 }

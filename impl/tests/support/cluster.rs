@@ -233,7 +233,7 @@ impl Replicas {
         }
         while let Ok(submitted) = self.members[at].submitted.try_recv() {
             match submitted {
-                Submitted::Request(Submission { client, request, answer }) => {
+                Submitted::Request(Submission { client, request, answer, .. }) => {
                     self.members[at].answers.insert(client, (request.id, answer));
                     self.request(id, client, request);
                 }

@@ -94,7 +94,7 @@ impl Threads {
         };
         let client = ClientId(client);
         let answer_to = Box::new(move |reply| drop(heard.try_send(reply)));
-        let submission = Submission { client, request, answer: answer_to };
+        let submission = Submission { client, request, answer: answer_to, after: None };
         self.running[replica].submitter.submit(submission).ok()?;
         answer.recv_timeout(Duration::from_secs(5)).ok().map(|reply| reply.outcome)
     }
@@ -164,7 +164,7 @@ pub(crate) fn load(
             }
             let _ = heard.try_send((client, reply.request.0 + 1));
         });
-        let submission = Submission { client: ClientId(client), request, answer };
+        let submission = Submission { client: ClientId(client), request, answer, after: None };
         submitter.submit(submission).expect("the queue is long enough");
     };
     (0..clients).for_each(|client| ask(client, 1));

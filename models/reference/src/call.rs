@@ -4,7 +4,6 @@ use holdfast_contract::consistency::{History, OperationId, Phase};
 use holdfast_contract::vocabulary::{LogPosition, Operation, Outcome, Refusal, ReplicaId};
 
 use crate::model::{Freshness, Reference, Verdict, WrongAnswer};
-use crate::register::keys;
 use crate::ttl::{NEVER, Timing};
 
 /// A request with its answer.
@@ -34,11 +33,9 @@ impl Call<'_> {
     }
 
     fn is_queued_before(&self, other: &Self) -> bool {
-        let (one, next) = (self.operation, other.operation);
         self.id.session == other.id.session
             && self.id.index < other.id.index
             && self.outcome.is_some()
-            && (is_read(one) || is_read(next) || keys(one).iter().any(|it| keys(next).contains(it)))
     }
 
     /// Whether a snapshot with this `freshness` has to include what `earlier` has written or seen.

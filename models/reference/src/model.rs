@@ -114,7 +114,7 @@ impl Reference {
     }
 
     /// States that a client may send requests before earlier ones are answered. Those that get an
-    /// answer take effect in their order, except for updates that have no key in common.
+    /// answer take effect in their order.
     #[must_use]
     pub const fn with_pipelines(self) -> Self {
         Self { has_pipelines: true, ..self }

@@ -355,7 +355,7 @@ fn a_flush_empties_only_its_own_database() {
 }
 
 #[test]
-fn a_pipeline_keeps_its_order_except_among_updates_of_different_keys() {
+fn a_pipeline_keeps_its_order() {
     let write = |key: &str| (Operation::Write { key: key.into(), value: "1".into() }, Done);
     let read = |key: &str, is_there: bool| {
         (Operation::Read { key: key.into() }, Outcome::Found(is_there.then(|| "1".into())))
@@ -371,6 +371,6 @@ fn a_pipeline_keeps_its_order_except_among_updates_of_different_keys() {
     };
     let backwards = || [vec![write("x")], vec![read("x", true), read("x", false)]];
     assert!(allows(ATOMIC, backwards()) && !allows(ATOMIC.with_pipelines(), backwards()));
-    let overtaken = [vec![write("x"), write("y")], vec![read("y", true), read("x", false)]];
-    assert!(allows(ATOMIC.with_pipelines(), overtaken));
+    let overtaken = || [vec![write("x"), write("y")], vec![read("y", true), read("x", false)]];
+    assert!(allows(ATOMIC, overtaken()) && !allows(ATOMIC.with_pipelines(), overtaken()));
 }

@@ -127,11 +127,23 @@ fn after_another_key_has_changed_a_counter_among_siblings_is_deleted_but_not_ove
 }
 
 #[test]
-fn with_escrow_a_key_with_a_counter_is_not_deleted() {
+fn with_escrow_a_deletion_leaves_only_the_counter() {
     let mut pair = Pair::new(Convergent { limit: Limit::Escrow, ..TWO });
-    let (both, context) = pair.ask(0, write("100")).ask(1, add(5)).read();
-    assert_eq!(pair.knowing(delete(), context).0, Outcome::Refused(Refusal::AnotherKind));
-    assert_eq!(pair.read().0, both);
+    pair.ask(0, write("100")).ask(1, add(5)).read();
+    for _ in 0..2 {
+        assert_eq!(pair.ask(0, delete()).read().0, Outcome::Found(Some(5.into())));
+    }
+}
+
+#[test]
+fn a_client_has_not_seen_the_text_that_its_deletion_has_spared() {
+    let insert = |it: &str| edit(Edit::Insert { place: Place(0), element: it.into() });
+    let mut pair = Pair::new(TWO);
+    let (_, context) = pair.ask(0, insert("a")).read();
+    pair.ask(1, insert("b")).read();
+    let (_, context) = pair.knowing(delete(), context);
+    pair.knowing(delete(), context);
+    assert_eq!(pair.read().0, Outcome::Elements(vec!["b".into()]));
 }
 
 #[test]

@@ -24,7 +24,7 @@ fn the_new_home_decides_only_once_it_has_all_entries() {
     new.receive(0, replicated(&entries[1..]));
     assert_eq!(record(&new, "y").home, ReplicaId(0), "an entry is missing");
     let refused = passed_on(&new.receive(0, forwarded(0, 2, add("y", 4))));
-    assert_eq!(refused, Outcome::Refused(Refusal::Unavailable));
+    assert_eq!(refused, Outcome::Refused(Refusal::Behind));
     new.receive(0, replicated(&entries));
     assert_eq!(outcome(&new.ask(3, 1, add("y", 4))), Outcome::Counted(7));
 }

@@ -40,7 +40,7 @@ pub(super) const fn transaction(time: u64, coordinator: u8) -> Transaction {
 }
 
 pub(super) fn lock(of: Transaction) -> Message {
-    Message::Lock(of, key())
+    Message::Lock(of.into(), key())
 }
 
 pub(super) const fn granted(transaction: Transaction, grant: u64) -> Message {

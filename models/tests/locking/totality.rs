@@ -54,7 +54,10 @@ fn configurations() -> impl Strategy<Value = Locking> {
 fn messages() -> impl Strategy<Value = Message> {
     let prepare = (transactions(), keys(), numbers(), changes());
     prop_oneof![
-        (transactions(), keys()).prop_map(|(of, key)| Message::Lock(of, key)),
+        (transactions(), 0..4_u64, keys()).prop_map(|(transaction, earlier, key)| {
+            let since = transaction.time.saturating_sub(earlier);
+            Message::Lock(holdfast_locking::Claim { since, transaction }, key)
+        }),
         (transactions(), numbers())
             .prop_map(|(transaction, grant)| Message::Granted { transaction, grant }),
         prepare.prop_map(|(transaction, key, grant, change)| {

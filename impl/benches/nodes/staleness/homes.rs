@@ -130,7 +130,7 @@ impl Homes {
         let answer = Box::new(move |reply: Reply| {
             heard.lock().unwrap_or_else(PoisonError::into_inner).push((client, reply.outcome));
         });
-        let submission = Submission { client, request, answer };
+        let submission = Submission { client, request, answer, after: None };
         self.homes[usize::from(to.0)].submit(submission, self.now);
     }
 

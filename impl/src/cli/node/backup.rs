@@ -18,9 +18,10 @@ use holdfast_models::multi_leader::{convergent, home_region, locking};
 use holdfast_models::single_leader::Remembered;
 
 use super::files::say;
+use super::staging::Staging;
 use super::{Failure, lag};
 use crate::disk::{Directory, DiskError, Journal, Store, Writing, inspect, mark_as_copy};
-use crate::private::{self, rename_folder};
+use crate::private;
 
 /// The number of attempts. A snapshot, which removes files, usually takes longer than copying them.
 const ATTEMPTS: usize = 10;
@@ -28,12 +29,16 @@ const ATTEMPTS: usize = 10;
 /// Copies the folder `from` to `to`, checks the copy by reading it, labels it as a copy, and prints
 /// what it contains.
 pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
-    let unfinished = to.with_added_extension("unfinished");
-    if let Some(there) = [to, &unfinished].into_iter().find(|path| path.exists()) {
-        return Err(Failure(format!(
+    let taken = |there: &Path| {
+        Failure(format!(
             "{}: this folder already exists: choose another name for the copy, or remove the folder",
             there.display()
-        )));
+        ))
+    };
+    let staging = Staging::of(to).ok_or_else(|| taken(to))?;
+    let unfinished = staging.unfinished.clone();
+    if unfinished.exists() {
+        return Err(taken(&unfinished));
     }
     let attempt = || match copy(from, &unfinished) {
         Ok(written) => {
@@ -56,7 +61,7 @@ pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
         let _ = fs::remove_dir_all(&unfinished);
         Failure(format!("{}: {error}", from.display()))
     })?;
-    rename_folder(&unfinished, to).map_err(Failure::of)?;
+    staging.finish().map_err(Failure::of)?;
     say(&told)
 }
 
@@ -68,6 +73,8 @@ fn copy(from: &Path, to: &Path) -> io::Result<SystemTime> {
         names.extend(entry?.file_name().into_string());
     }
     names.retain(|name| !name.ends_with(".unfinished") && name != "lock");
+    // Such as `lost+found`, at the root of a volume.
+    names.retain(|name| !from.join(name).is_dir());
     let number = |name: &str, kind| name.strip_prefix(kind).map(str::to_owned);
     let latest =
         names.iter().filter_map(|name| number(name, "snapshot-")).max().unwrap_or_default();

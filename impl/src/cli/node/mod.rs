@@ -10,6 +10,7 @@ pub mod own;
 mod reenact;
 mod restore;
 mod serve;
+mod staging;
 
 use std::fmt;
 use std::path::{Path, PathBuf};

@@ -12,6 +12,7 @@ use holdfast_models::multi_leader::convergent;
 use holdfast_models::single_leader::{Durable, Remembered};
 use holdfast_models::vocabulary::{LogPosition, ReplicaId};
 
+use super::staging::Staging;
 use super::{Failure, lag};
 use crate::config::{Cluster, Family};
 use crate::disk::{
@@ -21,7 +22,7 @@ use crate::gateway::latest_start;
 use crate::hosted::Hosted;
 use crate::node::RESTORED;
 use crate::node::restoring::{self, blank_in_doubt, fill};
-use crate::private::{self, rename_folder};
+use crate::private;
 
 pub(super) fn restore(
     cluster: &Path,
@@ -194,14 +195,14 @@ fn make<J: Journal>(
     to: &Path,
 ) -> Result<(), Failure> {
     let failed = |error: DiskError| Failure(format!("{}: {error}", to.display()));
-    if to.exists() {
+    let Some(staging) = Staging::of(to) else {
         return Err(Failure(format!(
             "{}: this folder already exists: move it away, or choose another path",
             to.display()
         )));
-    }
-    let unfinished = to.with_added_extension("unfinished");
-    let directory = Directory::open(&unfinished).map_err(failed)?;
+    };
+    let unfinished = &staging.unfinished;
+    let directory = Directory::open(unfinished).map_err(failed)?;
     if !is_unused(&directory).map_err(failed)? {
         return Err(Failure(format!(
             "{}: an interrupted restore has left files here: remove this folder, and repeat the command",
@@ -211,7 +212,7 @@ fn make<J: Journal>(
     label(&directory, protocol).map_err(failed)?;
     private::new_file().open(unfinished.join(RESTORED)).map_err(Failure::of)?;
     fill(directory, lost, durable, started).map_err(failed)?;
-    rename_folder(&unfinished, to).map_err(Failure::of)
+    staging.finish().map_err(Failure::of)
 }
 
 #[cfg(test)]

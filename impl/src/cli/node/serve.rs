@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 
 use holdfast_models::vocabulary::ReplicaId;
-use signal_hook::consts::{SIGINT, SIGTERM};
+use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
 
@@ -110,6 +110,7 @@ fn log_to(log: Log, as_json: bool) -> Result<(), Failure> {
 
 /// A flag that SIGTERM and SIGINT set. A second signal ends the process at once. With `with_input`,
 /// the end of standard input sets it as well, and `names` receives the lines before that.
+/// SIGHUP is ignored.
 fn stop_on_signal(
     with_input: bool,
     names: Option<Sender<String>>,
@@ -119,6 +120,8 @@ fn stop_on_signal(
         signal_hook::flag::register_conditional_shutdown(signal, 1, Arc::clone(&stop))?;
         signal_hook::flag::register(signal, Arc::clone(&stop))?;
     }
+    // Log rotation and the renewal of certificates send this. Neither needs any action.
+    signal_hook::flag::register(SIGHUP, Arc::default())?;
     if with_input {
         let stop = Arc::clone(&stop);
         let wait = move || {

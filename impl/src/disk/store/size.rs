@@ -41,7 +41,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
         // Otherwise an idle replica with a full disk would write one snapshot after the other.
         let has_changed = self.sequence > self.begun_at;
         let is_busy = self.snapshot.is_some() || self.is_syncing();
-        if self.length < limit || !has_changed || is_busy {
+        if self.replaced + self.length < limit || !has_changed || is_busy {
             return Ok(());
         }
         let Some(durable) = self.durable.clone() else { return Ok(()) };
@@ -76,7 +76,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     pub(super) fn go_on_in_next(&mut self, length: u64) -> Result<(), DiskError> {
         let Some(Next { durable, mut records }) = self.next.take() else { return Ok(()) };
         self.segment += 1;
-        self.replaced = if durable.is_some() { self.length } else { 0 };
+        self.replaced = if durable.is_some() { self.replaced + self.length } else { 0 };
         (self.length, self.reserved, self.synced, self.marked) = (length, length, length, 0);
         if !records.is_empty() {
             self.put(&mut records)?;

@@ -7,7 +7,7 @@ use super::faults::US;
 use crate::disk::files::Head;
 use crate::disk::recovery::remove_before;
 use crate::disk::snapshot::{LENGTHS, write};
-use crate::disk::{Disk, FaultyDisk, Operation, Store, Writing};
+use crate::disk::{Disk, FaultyDisk, Injected, Operation, Store, Writing};
 
 const LIMIT: u64 = 100_000;
 
@@ -48,6 +48,28 @@ fn the_size_follows_what_is_stored() {
     disk.record();
     (0..9).for_each(|_| store.maintain().expect("nothing fails"));
     assert_eq!(disk.record(), [], "nothing has changed");
+}
+
+#[test]
+fn after_an_interrupted_snapshot_the_size_counts_every_file_and_the_snapshot_is_repeated() {
+    let open = |disk: &FaultyDisk| {
+        Store::open(disk.clone(), US, 4_000, Writing::AtOnce).expect("it is ours")
+    };
+    let durable = with(Durable::default(), 1, Some(5_000));
+    for operation in 1.. {
+        let disk = FaultyDisk::default();
+        let mut store = open(&disk);
+        store.write(&durable).and_then(|()| store.sync()).expect("nothing fails");
+        disk.inject(disk.operations() + operation, Injected::Failed);
+        if store.maintain().is_ok() {
+            return assert!(operation > 3, "a snapshot takes several operations");
+        }
+        let mut store: Store<_, Durable> = open(&disk);
+        assert!(store.size() > 5_000, "{} bytes after operation {operation}", store.size());
+        store.maintain().expect("nothing fails");
+        let names = disk.list().expect("nothing fails");
+        assert!(names.iter().any(|it| it.starts_with("snapshot-")), "{names:?}");
+    }
 }
 
 /// The driver goes on while a thread writes the snapshot.

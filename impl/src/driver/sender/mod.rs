@@ -26,6 +26,9 @@ use repeats::Repeats;
 use resends::Resends;
 
 pub(super) struct Sender<P: Routed> {
+    me: ReplicaId,
+    /// For each peer and origin, the number of the latest update that was announced to the peer.
+    announced: BTreeMap<(ReplicaId, ReplicaId), u64>,
     lingering: Lingering<P>,
     repeats: Repeats,
     resends: Resends,
@@ -35,9 +38,17 @@ pub(super) struct Sender<P: Routed> {
 }
 
 impl<P: Routed + Divisible> Sender<P> {
-    pub(super) fn new() -> Self {
+    pub(super) fn new(me: ReplicaId) -> Self {
         let (lingering, repeats, resends, heartbeats, substituted_at) = Default::default();
-        Self { lingering, repeats, resends, heartbeats, substituted_at }
+        Self {
+            me,
+            announced: BTreeMap::new(),
+            lingering,
+            repeats,
+            resends,
+            heartbeats,
+            substituted_at,
+        }
     }
 
     pub(super) fn add(
@@ -54,16 +65,22 @@ impl<P: Routed + Divisible> Sender<P> {
     /// Sends the messages that are due.
     pub(super) fn flush(
         &mut self,
-        bulk: &mut Bulk<P>,
-        store_size: u64,
+        protocol: &P,
+        (bulk, store_size): (&mut Bulk<P>, u64),
         peers: &mut Peers,
         timers: &Timers,
         now: Moment,
     ) {
         for (to, message) in self.lingering.due(now) {
             self.heartbeats.note(to, (now, interval(timers)), || P::sign_of_life(&message));
+            let is_new = peers.is_reachable(to, now) && self.announce(protocol, to, &message);
             if P::needs_whole_disk(&message) && peers.wire.is_inquiring() {
                 peers.wire.reject(Dropped::NotSent);
+            } else if is_new && P::is_bulky(&message) {
+                // The throttle keeps this queue short.
+                for part in in_parts::<P>(message) {
+                    peers.send(to, P::kind(&part), Envelope::plain(&part), Way::Usual, now);
+                }
             } else if P::is_bulky(&message) {
                 let sign = P::sign_of_life(&message);
                 if !bulk.send(to, message, store_size, peers, now) {
@@ -75,6 +92,17 @@ impl<P: Routed + Divisible> Sender<P> {
                 self.send(to, &message, peers, now);
             }
         }
+    }
+
+    /// Notes the updates that a message announces. Returns whether one of them is new to the peer.
+    fn announce(&mut self, protocol: &P, to: ReplicaId, message: &P::Message) -> bool {
+        let mut is_new = false;
+        for dot in protocol.announced(self.me, message) {
+            let latest = self.announced.entry((to, dot.replica)).or_default();
+            is_new |= dot.counter > *latest;
+            *latest = dot.counter.max(*latest);
+        }
+        is_new
     }
 
     /// When the delayed messages are due, if there are any.

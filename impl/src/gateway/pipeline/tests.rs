@@ -168,7 +168,7 @@ fn transactions_start_together_unless_one_waits_for_room() {
         assert_eq!(room, expected);
         it
     });
-    assert_eq!(started(&mut pipeline), [Place(2)], "it has another key");
+    assert_eq!(started(&mut pipeline), [], "it would overtake them");
     pipeline.postpone(Place(0), first, 5 << 20);
     pipeline.restart(Place(1), Plan::Transaction(second), None);
     assert_eq!((started(&mut pipeline), pipeline.postponed()), (vec![], Some((Place(0), 5 << 20))));
@@ -261,13 +261,12 @@ fn only_values_that_a_client_is_shown_count_as_seen() {
         ("GET x", found("a"), true),
         ("SIBLINGS x", siblings(), true),
         ("GET x", siblings(), false),
-        ("GETDEL x", siblings(), false),
         ("EXISTS x", found("a"), false),
         ("STRLEN x", found("a"), false),
         ("APPEND x !", siblings(), false),
     ] {
         let mut pipeline = Pipeline::default();
-        let mut planner = Planner::new(false, Scripts::default()).with_siblings(true);
+        let mut planner = Planner::new(false, Scripts::default());
         pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
         let Some(Start::Ask(place, asked)) = pipeline.start(Instant::now()) else { panic!() };
         assert_eq!(asked, [Operation::Read { key: "x".into() }], "{words}");
@@ -278,13 +277,31 @@ fn only_values_that_a_client_is_shown_count_as_seen() {
 }
 
 #[test]
-fn getdel_deletes_no_sibling_that_arrives_after_it_has_found_nothing() {
-    let (mut pipeline, mut planner) =
-        (Pipeline::default(), Planner::new(false, Scripts::default()).with_siblings(true));
-    pipeline.push("", planner.plan(vec![b"GETDEL".into(), b"x".into()]), 0);
-    assert_eq!(started(&mut pipeline), [Place(0)]);
-    assert_eq!(pipeline.answer(Place(0), 0, Ok(Outcome::Found(None))), None);
-    assert!(pipeline.pop().is_some(), "the command is answered without a deletion");
+fn an_update_starts_early_only_if_a_chain_keeps_it_behind_the_earlier_ones() {
+    for (order, commands, expected) in [
+        (UpdateOrder::Logged, ["SET a 1", "DEL b", "INCR c"], 3),
+        (UpdateOrder::Local, ["SET a 1", "DEL b", "INCR c"], 1),
+        (UpdateOrder::Local, ["SET a 1", "INCR b", "SADD c 1"], 2),
+        (UpdateOrder::Local, ["MSET a 1 b 1", "SET c 1", "SET d 1"], 1),
+        (UpdateOrder::Serial, ["SET a 1", "SET b 1", "SET c 1"], 1),
+    ] {
+        let mut pipeline = Pipeline::new(order);
+        commands.iter().for_each(|words| push(&mut pipeline, words));
+        assert_eq!(started(&mut pipeline).len(), expected, "{order:?}: {commands:?}");
+    }
+}
+
+#[test]
+fn a_timeout_of_a_serial_update_ends_only_those_that_need_the_same_replicas() {
+    let mut pipeline = Pipeline::new(UpdateOrder::Serial);
+    ["SET dead 1", "SET gone 1", "SET a 1", "SET b 1"]
+        .iter()
+        .for_each(|it| push(&mut pipeline, it));
+    started(&mut pipeline);
+    pipeline.answer(Place(0), 0, Err(Failure::Indeterminate));
+    assert_eq!(pipeline.timed_out.take().map(|(key, _)| key), Some("dead".into()));
+    pipeline.refuse_behind_timeout(|key| key.as_bytes().len() > 1);
+    assert_eq!(started(&mut pipeline), [Place(2)]);
 }
 
 #[test]

@@ -198,6 +198,7 @@ impl Parcels {
             other @ (Body::Open { .. }
             | Body::Opened { .. }
             | Body::Ask { .. }
+            | Body::AskAfter { .. }
             | Body::Answer { .. }
             | Body::Busy { .. }
             | Body::Stranger { .. }

@@ -67,7 +67,7 @@ pub(crate) fn failed(failure: Failure) -> Response {
 /// The error for a transaction that does not fit into one update.
 pub(super) fn too_much_named() -> Response {
     Response::error(format!(
-        "all that a transaction names has at most {} bytes",
+        "all that a transaction names has at most {} bytes, nothing was changed: name fewer keys at once",
         MAX_VALUE + NAMED_BESIDE
     ))
 }

@@ -14,13 +14,13 @@ use super::expiry;
 use super::failure::failed;
 use super::gather::{Gather, unexpected};
 use super::look::{Cursors, Look, Scan};
-use super::scope::Scope;
+use super::scope::{Scope, lacking};
 use super::table::{Command, Kind, Local, Meaning, find, wrong_number};
 use super::task::Task;
 use super::transaction::{Queued, Transaction};
 use super::unsupported;
 use super::wait::Wait;
-use crate::hosted::Contents;
+use crate::hosted::{Contents, Need};
 use crate::native::{Failure, known_by};
 use crate::redis::codec::{Arguments, Response};
 
@@ -43,6 +43,9 @@ pub(crate) enum Plan {
 impl Plan {
     /// How a task goes on after [`Step::Replan`](super::Step::Replan).
     pub(crate) fn after(task: &Task) -> Self {
+        if let Some(look) = task.look_after() {
+            return Self::Look(look);
+        }
         match task.scope() {
             Some(scope) => {
                 Self::Transaction(Transaction::single(Queued::Task(task.clone()), scope))
@@ -75,7 +78,7 @@ impl Plan {
 }
 
 /// What a command wants of the local store.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Inspection(Look, Database);
 
 impl Inspection {
@@ -87,6 +90,10 @@ impl Inspection {
 
 /// A planned command, or one that controls a transaction.
 #[derive(Debug)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "most commands are tasks, which a box would allocate"
+)]
 pub(super) enum Planned {
     /// Any other command.
     Plan(Plan),
@@ -115,6 +122,13 @@ pub(super) fn plan_alone(mut arguments: Arguments, scope: Scope) -> Planned {
     };
     if !command.takes(arguments.len()) {
         return refused(wrong_number(command.name));
+    }
+    // The planner refuses a transaction, because it has to refuse the commands in it too.
+    if let Some(need) = command.need()
+        && !matches!(command.meaning, Meaning::Multi | Meaning::Exec | Meaning::Discard)
+        && let Err(refusal) = scope.check(command.name, need)
+    {
+        return refused(refusal);
     }
     // A script sees its keys as its client has named them.
     for at in command.key_indices(&arguments).filter(|_| !command.runs_script()) {
@@ -165,7 +179,7 @@ fn planned(
         Meaning::Type => read(Gather::Type),
         Meaning::MGet => reads(Gather::Values),
         Meaning::Exists | Meaning::Touch => reads(Gather::Present),
-        Meaning::Set => set(&arguments, expiry)?,
+        Meaning::Set => set(&arguments, scope)?,
         Meaning::SetEx(form) => expiry::set_for(form, timed()?, &arguments[2..], command.name)?,
         Meaning::Expire(form) => expiry::expire(form, timed()?, &arguments[2..], command.name)?,
         Meaning::Persist => expiry::persist(timed()?),
@@ -219,10 +233,7 @@ fn typed(
 ) -> Result<Task, Response> {
     let name = command.name;
     if !scope.has_collections {
-        return Err(Response::Error(format!(
-            "NOTSUPPORTED {}: it needs a node with protocol = \"single-leader\" or \"multi-leader/certification\"",
-            name.to_ascii_uppercase()
-        )));
+        return Err(lacking(name, Need::Log));
     }
     if matches!(meaning, Typed::Hash(OnHash::Set | OnHash::MSet)) && !words.len().is_multiple_of(2)
     {
@@ -280,7 +291,7 @@ fn exclude(key: &Key, members: BTreeSet<Value>) -> Task {
 }
 
 /// `SET key value [NX | XX] [GET] [EX seconds | PX milliseconds | EXAT time | PXAT time | KEEPTTL]`
-fn set(arguments: &[Vec<u8>], expiry: Expiry) -> Result<Task, Response> {
+fn set(arguments: &[Vec<u8>], scope: Scope) -> Result<Task, Response> {
     let key = Key::from(arguments[1].as_slice());
     let value = Value::from(arguments[2].as_slice());
     let (mut only, mut tell, mut time) = (Only::Always, false, None);
@@ -298,7 +309,7 @@ fn set(arguments: &[Vec<u8>], expiry: Expiry) -> Result<Task, Response> {
                 if time.is_some_and(is_other) || form.is_none() && option != b"KEEPTTL" {
                     return Err(syntax_error());
                 }
-                expiry.check(&format!("SET with {}", String::from_utf8_lossy(option)))?;
+                scope.expiry.check(&format!("SET with {}", String::from_utf8_lossy(option)))?;
                 time = Some(match form {
                     Some(form) => Some((form, options.next().ok_or_else(syntax_error)?)),
                     None => None,
@@ -310,6 +321,9 @@ fn set(arguments: &[Vec<u8>], expiry: Expiry) -> Result<Task, Response> {
         let until = time.map(|(form, text)| form.until_later(text, "set"));
         let until = until.unwrap_or(Ok(Until::Kept))?;
         return Ok(expiry::set(key, value, until, only.of_key(), tell));
+    }
+    if tell || !matches!(only, Only::Always) {
+        scope.check("SET with NX, XX or GET", Need::Agreement)?;
     }
     Ok(match (only, tell) {
         (Only::Always, false) => Task::each(vec![Operation::Write { key, value }], Gather::Done),

@@ -7,11 +7,12 @@ use super::database::{Database, out_of_range};
 use super::deadline::Expiry;
 use super::plan::{Plan, Planned, plan_alone};
 use super::queue::{Pending, Queue};
-use super::scope::Scope;
+use super::scope::{Scope, lacking};
 use super::scripts::{COMPILING, Invocation, Scripts, manage};
 use super::table::{Command, Local, Meaning, find};
 use super::task::Task;
 use super::transaction::{Queued, Transaction};
+use crate::hosted::Need;
 use crate::native::MAX_VALUE;
 use crate::redis::codec::{Arguments, Response};
 use crate::redis::lua::Timer;
@@ -26,6 +27,8 @@ pub(crate) struct Planner {
     /// refused then.
     is_elsewhere: bool,
     is_watching: bool,
+    /// The database before the last `EXEC`, if that selects another one and has not ended.
+    left: Option<Database>,
     /// Whether `MULTI` was refused, and neither `EXEC` nor `DISCARD` has followed. Libraries send a
     /// whole transaction before they read any response, so its commands must not run.
     is_refusing: bool,
@@ -33,6 +36,8 @@ pub(crate) struct Planner {
     scripts: Scripts,
     /// Whether the connection's scripts may write.
     pub(crate) may_write: bool,
+    /// Whether the next update joins the connection's earlier ones in a batch.
+    pub(crate) batches: bool,
     /// The name of the last command, if it is in the table.
     pub(crate) name: &'static str,
     /// Whether the last command was meant to watch keys.
@@ -48,7 +53,8 @@ impl Planner {
             expiry: Expiry::NoLog,
             longest: MAX_VALUE,
             has_collections: transacts,
-            has_siblings: false,
+            reads_may_lag: false,
+            lacks: &[],
             database: Database::FIRST,
         };
         Self {
@@ -57,9 +63,11 @@ impl Planner {
             queue: None,
             is_elsewhere: false,
             is_watching: false,
+            left: None,
             is_refusing: false,
             scripts,
             may_write: true,
+            batches: false,
             name: "",
             watches: false,
         }
@@ -71,9 +79,9 @@ impl Planner {
         Self { scope: Scope { expiry, ..self.scope }, ..self }
     }
 
-    /// Sets whether leaderless replicas keep concurrent values.
-    pub(crate) fn with_siblings(self, has_siblings: bool) -> Self {
-        Self { scope: Scope { has_siblings, ..self.scope }, ..self }
+    /// Sets what the protocol lacks, and whether its reads may be stale.
+    pub(crate) fn lacking(self, lacks: &'static [Need], reads_may_lag: bool) -> Self {
+        Self { scope: Scope { lacks, reads_may_lag, ..self.scope }, ..self }
     }
 
     /// Sets the maximum length of values.
@@ -111,6 +119,19 @@ impl Planner {
         self.queue.as_ref().is_some_and(|queue| queue.commands.is_some())
     }
 
+    /// Whether the next command cannot be planned yet, because its database depends on the result
+    /// of an `EXEC`.
+    pub(crate) const fn awaits_exec(&self) -> bool {
+        self.left.is_some()
+    }
+
+    /// Notes the response to the last command that was planned. A failed `EXEC` selects nothing.
+    pub(crate) fn on_last_response(&mut self, response: &Response) {
+        if let Some(left) = self.left.take().filter(|_| !matches!(response, Response::Array(_))) {
+            self.scope.database = left;
+        }
+    }
+
     /// Lets the open transaction fail, if there is one.
     pub(crate) fn abort_queue(&mut self) {
         self.queue.iter_mut().for_each(|queue| queue.commands = None);
@@ -142,15 +163,11 @@ impl Planner {
             (Planned::Plan(_), _) if self.is_refusing => Plan::Answer(in_refused_transaction()),
             (_, _) if self.is_elsewhere => Plan::Answer(out_of_range(self.scope.databases())),
             (Planned::Plan(Plan::Task(task)), None) if self.transacts => self.plan_task(task),
-            // A compare-and-set would keep the TTL.
-            (Planned::Plan(Plan::Task(task)), None)
-                if task.replaces() && self.scope.expiry == Expiry::Possible =>
-            {
-                self.plan_task(task)
+            (Planned::Plan(Plan::Look(look)), None) if self.transacts => {
+                Plan::Task(Task::before(look))
             }
-            (Planned::Plan(Plan::Task(task)), None) => Plan::Task(task.guarded(self.scope)),
             (Planned::Plan(plan), None) => plan,
-            (_, _) if !self.transacts => Plan::Answer(without_a_log(self.name)),
+            (_, _) if !self.transacts => Plan::Answer(lacking(self.name, Need::Log)),
             (Planned::Script(command, arguments), _) => self.plan_script(command, arguments, bytes),
             (Planned::Multi, queue @ None) => {
                 *queue = Some(Queue::new(self.scope.database));
@@ -182,20 +199,18 @@ impl Planner {
     fn plan_task(&self, task: Task) -> Plan {
         if task.reads_before_writing()
             || task.is_typed()
-            || self.scope.has_collections && task.writes_marked()
+            || task.writes_marked()
+            || self.batches && task.may_be_batched()
         {
             Plan::Transaction(Transaction::single(Queued::Task(task), self.scope))
         } else {
-            Plan::Task(task.guarded(self.scope).together())
+            task.guarded(self.scope).together().map_or_else(Plan::Answer, Plan::Task)
         }
     }
 
     fn select(&mut self, words: Arguments, bytes: usize) -> Plan {
         match (Database::parse(&words[1], self.scope.databases()), &mut self.queue) {
             (Err(error), Some(queue)) => queue.refuse(error),
-            (Ok(database), Some(queue)) if self.is_watching && database != queue.database => {
-                queue.refuse(not_after_watch("SELECT"))
-            }
             (Ok(database), Some(queue)) => {
                 self.scope.database = database;
                 queue.answer(Response::OK, bytes)
@@ -224,7 +239,8 @@ impl Planner {
     }
 
     fn exec(&mut self, commands: Vec<Pending>) -> Plan {
-        (self.queue, self.is_watching) = (None, false);
+        self.left = self.queue.take().map(|it| it.database).filter(|it| *it != self.scope.database);
+        self.is_watching = false;
         let timer = Timer::new(COMPILING);
         let commands = commands.into_iter().map(|pending| match pending {
             Pending::Ready(queued) => queued,
@@ -239,7 +255,9 @@ impl Planner {
         let is_flush = !command.runs_script() && words[1].eq_ignore_ascii_case(b"flush");
         match &mut self.queue {
             Some(queue) if is_flush && self.is_watching => {
-                queue.refuse(not_after_watch("SCRIPT FLUSH"))
+                // The cache is emptied before it is known whether `EXEC` succeeds.
+                let text = "NOTSUPPORTED SCRIPT FLUSH in a transaction with watched keys";
+                queue.refuse(Response::Error(text.to_owned()))
             }
             Some(queue) => queue.keep(Pending::Script(command, words, self.scope.database), bytes),
             None => {
@@ -268,17 +286,6 @@ impl Planner {
             Queued::Answer(manage(&words, (cache, timer), self.may_write))
         }
     }
-}
-
-/// The error for a command that affects how later ones are planned. They are planned before it is
-/// known whether `EXEC` succeeds.
-fn not_after_watch(name: &str) -> Response {
-    Response::Error(format!("NOTSUPPORTED {name} in a transaction with watched keys"))
-}
-
-fn without_a_log(name: &str) -> Response {
-    let name = name.to_ascii_uppercase();
-    Response::Error(format!("NOTSUPPORTED {name}: under this protocol each key changes on its own"))
 }
 
 fn in_refused_transaction() -> Response {

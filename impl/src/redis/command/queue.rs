@@ -27,6 +27,10 @@ pub(super) struct Queue {
 }
 
 #[derive(Debug)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "most commands are tasks, which a box would allocate"
+)]
 pub(super) enum Pending {
     Ready(Queued),
     /// A command that uses the cache of scripts, which must not change before `EXEC`.

@@ -5,6 +5,7 @@ use holdfast_models::vocabulary::decimal;
 
 use super::collection::{By, Combination, OnHash, OnSortedSet, Order, Typed};
 use super::deadline::TimeForm;
+use crate::hosted::Need;
 use crate::redis::codec::Response;
 
 /// The kind of a command.
@@ -128,6 +129,41 @@ pub struct Command {
 }
 
 impl Command {
+    /// What the command needs from the protocol, beside reads and writes of single keys. Some
+    /// options of `SET` need more.
+    #[must_use]
+    pub const fn need(&self) -> Option<Need> {
+        use Meaning as M;
+        Some(match self.meaning {
+            M::Incr | M::IncrBy | M::Decr | M::DecrBy => Need::Counters,
+            M::Append | M::GetDel | M::GetSet | M::SetNx => Need::Agreement,
+            M::SAdd | M::SCard | M::SIsMember | M::SMembers | M::SRem => Need::Sets,
+            M::Multi | M::Exec | M::Discard | M::Watch | M::Unwatch | M::Eval(_) | M::Script => {
+                Need::Log
+            }
+            M::Expire(_) | M::GetEx | M::Persist | M::SetEx(_) | M::Ttl(_) => Need::Log,
+            M::Typed(_) | M::FlushDb => Need::Log,
+            M::FlushAll => Need::Leader,
+            M::Call => Need::Calls,
+            M::Get
+            | M::MGet
+            | M::Exists
+            | M::Touch
+            | M::StrLen
+            | M::Type
+            | M::Siblings
+            | M::Set
+            | M::MSet
+            | M::Resolve
+            | M::Del
+            | M::Unlink
+            | M::DbSize
+            | M::Scan
+            | M::Wait
+            | M::Local(_) => return None,
+        })
+    }
+
     /// Whether the command runs a script.
     pub(super) fn runs_script(&self) -> bool {
         matches!(self.meaning, Meaning::Eval(_))

@@ -8,15 +8,21 @@
 //! The mark only saves work. A value without it is a string, so plain commands need not read the
 //! salt.
 
-use holdfast_models::vocabulary::{Key, Value};
+use holdfast_models::vocabulary::{Key, Reserved, Value};
 use ring::digest::{Context, SHA256};
 
+use crate::digest::digest;
 use crate::time;
 
 const MARK: &[u8] = b"\xFFholdfast:";
 
 /// The length of a tag, with 16 bytes of the digest.
 pub(super) const LENGTH: usize = MARK.len() + 1 + 16;
+
+/// The register that a transaction deletes if it makes a collection of `key`.
+pub(super) fn type_register(key: &Key) -> Key {
+    Reserved::Type(digest(b"holdfast type", key.as_bytes())).key()
+}
 
 /// The type of a collection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

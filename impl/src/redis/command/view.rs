@@ -10,7 +10,7 @@ use holdfast_models::vocabulary::{
 
 use super::deadline::clocks;
 use super::step::Answered;
-use super::tag::{Type, is_marked, new_salt};
+use super::tag::{Type, is_marked, new_salt, type_register};
 use crate::native::Failure;
 
 /// Read values, and writes of the transaction over them. Deadlines are registers, too.
@@ -132,9 +132,17 @@ impl View {
     }
 
     /// All writes. A deadline that was given as a time from now stays one, so that it counts from
-    /// the leader's time.
-    pub(super) fn into_written(self) -> Vec<(Key, Option<Value>)> {
-        let Self { written, durations, clocks, .. } = self;
+    /// the leader's time. The commit requires that the keys in `read` are unchanged.
+    pub(super) fn into_written(self, read: &BTreeSet<Key>) -> Vec<(Key, Option<Value>)> {
+        let Self { found, mut written, durations, clocks, .. } = self;
+        let is_collection =
+            |value: &Option<Value>| value.as_ref().is_some_and(|it| is_marked(it.as_bytes()));
+        let new = written.iter().filter(|(key, value)| {
+            is_collection(value)
+                && !(read.contains(*key) && found.get(*key).is_some_and(is_collection))
+        });
+        let types = Vec::from_iter(new.map(|(key, _)| (type_register(key), None)));
+        written.extend(types);
         let write = |(key, value): (Key, Option<Value>)| match value.as_ref().and_then(Deadline::of)
         {
             Some(deadline @ Deadline::Cluster(_)) if durations.contains(&key) => {

@@ -23,6 +23,8 @@ pub(crate) struct Updated {
     pub position: LogPosition,
     /// The epoch of this node when the update was requested, if this node answered.
     pub epoch: Option<Epoch>,
+    /// The number of followers that the members of that time guaranteed to hold it.
+    pub guaranteed: usize,
 }
 
 /// The number of followers that hold an update.
@@ -55,6 +57,8 @@ impl Wait {
     /// is known.
     #[must_use]
     pub(crate) fn held(status: &Status, guaranteed: usize, last: Option<Updated>) -> Held {
+        // A member that has joined since may lack the update.
+        let guaranteed = last.map_or(guaranteed, |last| last.guaranteed.min(guaranteed));
         let Some(log) = status
             .facts()
             .log()
@@ -63,14 +67,15 @@ impl Wait {
             return Held { by: guaranteed, may_grow: false };
         };
         let position = last.map_or(LogPosition::ZERO, |last| last.position);
-        let holders = log.matched.iter().filter(|(_, matched)| *matched >= position).count();
-        Held { by: holders.max(guaranteed), may_grow: holders < log.matched.len() }
+        let followers = || log.matched.iter().filter(|(id, _)| log.holders.contains(*id));
+        let holders = followers().filter(|(_, matched)| *matched >= position).count();
+        Held { by: holders.max(guaranteed), may_grow: holders < followers().count() }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::vocabulary::ReplicaId;
+    use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
     use super::*;
     use crate::hosted::{Facts, LogFacts};
@@ -78,9 +83,12 @@ mod tests {
     #[test]
     fn a_leader_counts_followers_only_for_updates_of_its_own_epoch() {
         let mut status = Status::new("test".to_owned(), ReplicaId(0), 1);
-        let matched = [(1, 3), (2, 2)].map(|(id, to)| (ReplicaId(id), LogPosition(to))).to_vec();
+        let matched =
+            [(1, 3), (2, 2), (3, 3)].map(|(id, to)| (ReplicaId(id), LogPosition(to))).to_vec();
         let (leader, epoch) = (Some(ReplicaId(0)), Epoch(5));
-        let log = LogFacts { leader, epoch, matched, ..LogFacts::default() };
+        // Replica 3 has been removed.
+        let holders = ReplicaSet::first(3);
+        let log = LogFacts { leader, epoch, matched, holders, ..LogFacts::default() };
         status.observation.facts = Facts::Log(log);
         let nothing_known = Held { by: 0, may_grow: false };
         for (epoch, expected) in [
@@ -89,7 +97,7 @@ mod tests {
             (Some(Epoch(4)), nothing_known),
             (None, nothing_known),
         ] {
-            let last = Updated { position: LogPosition(3), epoch };
+            let last = Updated { position: LogPosition(3), epoch, guaranteed: 0 };
             assert_eq!(Wait::held(&status, 0, Some(last)), expected, "{epoch:?}");
         }
     }

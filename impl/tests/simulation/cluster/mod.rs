@@ -256,7 +256,7 @@ impl<P: Subject> Simulation<P> {
                 let answer = Box::new(move |reply| {
                     mailbox.lock().expect("there is one thread").push((index, reply));
                 });
-                self.sites[to].submit(Submission { client, request, answer });
+                self.sites[to].submit(Submission { client, request, answer, after: None });
             }
             What::Reply { client, reply } => {
                 if let Some((record, outcome)) =

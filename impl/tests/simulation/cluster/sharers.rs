@@ -1,11 +1,12 @@
 //! Simulated clients that send pipelines for the same two keys. The reference of the model checker
 //! checks their history, in which each connection keeps its order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use holdfast_models::consistency::History;
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId, Value};
+use holdfast_node::config::Limits;
 use holdfast_node::random::Random;
 use holdfast_node::redis::Response;
 use holdfast_reference::{Reference, Verdict, missing_sibling};
@@ -22,7 +23,20 @@ use crate::simulation::subject::Subject;
 /// to check.
 const REQUESTS: usize = 40;
 
+const HASH: &str = "a hash";
+
+/// Lengths of values on both sides of the sizes at which a node handles them differently: long
+/// updates, a datagram, and responses that wait for their turn.
+const LENGTHS: [usize; 6] = [900, 1_050, 1_100, 1_300, 8_000, 8_400];
+
+/// The same for the window of long updates, and for two values in one transaction.
+const HUGE_LENGTHS: [usize; 4] = [120_000, 140_000, 520_000, 540_000];
+
 pub(super) struct Sharers {
+    /// The lengths that values may be padded to.
+    lengths: Vec<usize>,
+    /// The key of the last scan whose write was acknowledged.
+    written: Option<String>,
     random: Random,
     clients: Vec<Option<Connected>>,
     /// The requests for each pair of keys.
@@ -53,7 +67,9 @@ enum Kind {
     Watch,
     MGet,
     MSet,
-    /// A scan for a key of its own, which the connection has just written.
+    /// Makes a hash of an absent key. In the history, every hash is the value [`HASH`].
+    HSet,
+    /// A scan for the key that was last written through any node.
     Scan,
 }
 
@@ -62,6 +78,10 @@ struct Call {
     /// The request's key, and the other one of the pair.
     keys: [String; 2],
     value: String,
+    /// The number of dashes after the value.
+    padding: usize,
+    /// The key that a scan has to find.
+    sought: String,
     site: usize,
     session: u64,
     sent: u64,
@@ -73,7 +93,20 @@ impl Sharers {
     pub(super) fn new<P>(plan: &Plan<P>) -> Self {
         let (random, clients) =
             (Random::new(!plan.seed), (0..plan.sharers).map(|_| None).collect());
-        Self { random, clients, histories: Vec::new(), events: 0, is_stopped: false }
+        // Small stores and narrow links have room only for the other clients' values.
+        let has_room = plan.limits == Limits::default() && plan.narrow.is_none();
+        let huge =
+            HUGE_LENGTHS.into_iter().filter(|_| plan.seed.is_multiple_of(4) && plan.lost == 0);
+        let lengths = LENGTHS.into_iter().chain(huge).filter(|_| has_room).collect();
+        Self {
+            lengths,
+            written: None,
+            random,
+            clients,
+            histories: Vec::new(),
+            events: 0,
+            is_stopped: false,
+        }
     }
 
     /// Draws the next pipeline of a client, and sends it.
@@ -85,10 +118,25 @@ impl Sharers {
         let (calls, only_reads) = (&mut self.histories[pair], random.per_mille(300));
         for _ in 0..=random.below(4) {
             let (first, index) = (random.below(2), calls.len());
+            let kind = match if only_reads { Kind::Get } else { any(random, kinds) } {
+                // `MGET` shows a hash as nil, so every other pair of keys has no hashes.
+                Kind::MGet | Kind::Watch if pair % 2 == 1 && kinds.contains(&Kind::HSet) => {
+                    Kind::HSet
+                }
+                Kind::HSet if pair % 2 == 0 => Kind::MGet,
+                kind => kind,
+            };
+            let length = (!self.lengths.is_empty() && random.per_mille(100))
+                .then(|| any(random, &self.lengths));
+            let value = format!("{pair}.{index}");
             let call = Call {
-                kind: if only_reads { Kind::Get } else { any(random, kinds) },
+                kind,
                 keys: [first, 1 - first].map(|it| key_of(pair, it)),
-                value: format!("{pair}.{index}"),
+                padding: length
+                    .filter(|it| *it < HUGE_LENGTHS[0] || random.per_mille(200))
+                    .unwrap_or(0),
+                sought: self.written.clone().unwrap_or_else(|| format!("own-{value}")),
+                value,
                 site: client.site,
                 session: client.session,
                 sent: self.events,
@@ -107,7 +155,8 @@ fn key_of(pair: usize, index: u64) -> String {
 
 impl Call {
     fn commands(&self) -> Vec<Words> {
-        let Self { keys: [key, other], value, .. } = self;
+        let Self { keys: [key, other], value: name, sought, .. } = self;
+        let value = format!("{name}{}", "-".repeat(self.padding));
         let lines = match self.kind {
             Kind::Get => format!("get {key}"),
             Kind::Exists => format!("exists {key}"),
@@ -118,7 +167,8 @@ impl Call {
             Kind::Watch => format!("watch {key}\nget {key}\nmulti\nset {key} {value}\nexec"),
             Kind::MGet => format!("mget {key} {other}"),
             Kind::MSet => format!("mset {key} {value} {other} {value}"),
-            Kind::Scan => format!("set own-{value} 1\nscan 0 match own-{value} count 10000"),
+            Kind::HSet => format!("hset {key} field 1"),
+            Kind::Scan => format!("set own-{name} 1\nscan 0 match {sought} count 10000"),
         };
         lines.lines().map(words).collect()
     }
@@ -149,6 +199,7 @@ impl Call {
             Kind::SetIfAbsent => {
                 Operation::CompareAndSet { key, expected: None, value: value.clone() }
             }
+            Kind::HSet => Operation::CompareAndSet { key, expected: None, value: HASH.into() },
             Kind::GetDel => take.clone(),
             Kind::MGet => transaction(&both, &[]),
             Kind::MSet => transaction(&[], &both),
@@ -157,6 +208,12 @@ impl Call {
         let outcome = match (self.kind, self.responses()) {
             (Kind::Watch, _) if !transacts => refused,
             (_, [.., last]) if is_refusal(last) || shown(last).contains("SIBLINGS") => refused,
+            (Kind::Get | Kind::GetDel, [it]) if shown(it).contains("WRONGTYPE") => {
+                return Ok(Some((read, Outcome::Found(Some(HASH.into())))));
+            }
+            (Kind::HSet, [it]) if shown(it).contains("WRONGTYPE") => Outcome::Swapped(false),
+            (Kind::HSet, [Response::Integer(added)]) => Outcome::Swapped(*added == 1),
+            (Kind::Set | Kind::MSet, [Response::Error(text)]) if text.starts_with("ERR") => refused,
             (_, [] | [.., Response::Error(_)]) => Outcome::Indeterminate,
             (Kind::Watch, [_, Response::Error(_), .., Response::NoArray]) => refused,
             (Kind::Watch, [_, got, .., Response::NoArray]) => {
@@ -180,7 +237,7 @@ impl Call {
         Ok(Some((operation, outcome)))
     }
 
-    /// Whether a complete scan lacks the key that was written before it.
+    /// Whether a complete scan lacks the key that was acknowledged before it.
     fn misses_its_write(&self) -> bool {
         let nothing = Response::Array(vec![Response::bulk("0"), Response::Array(Vec::new())]);
         self.kind == Kind::Scan && self.responses() == [Response::OK, nothing]
@@ -190,7 +247,7 @@ impl Call {
 fn found(response: &Response) -> Result<Option<Value>, String> {
     match response {
         Response::Nil => Ok(None),
-        Response::Bulk(value) => Ok(Some(value[..].into())),
+        Response::Bulk(value) => Ok(value.split(|it| *it == b'-').next().map(Value::from)),
         other => Err(format!("wrong response: a shared key gives {}", shown(other))),
     }
 }
@@ -221,10 +278,22 @@ fn check(reference: Reference, history: &History, sites: &[usize]) -> Result<(),
     Err(format!("wrong shared key: {} of {:?}: {}", record.operation, wrong.id, wrong.reason))
 }
 
+/// A value that two clients have both taken from one key.
+fn taken_twice(calls: &[Call]) -> Option<String> {
+    let mut taken = BTreeSet::new();
+    let takes = calls.iter().filter(|it| it.kind == Kind::GetDel);
+    let mut values =
+        takes.filter_map(|it| Some((&it.keys[0], found(it.responses().first()?).ok()??)));
+    let (key, value) = values.find(|it| !taken.insert(it.clone()))?;
+    Some(format!("taken twice: {value} of {key}"))
+}
+
 fn told(calls: &[Call]) -> String {
     let line = |call: &Call| {
         let Call { site, session, sent, answer, .. } = call;
-        let request = Vec::from_iter(call.commands().iter().map(|it| it.join(" "))).join("; ");
+        let request = Vec::from_iter(call.commands().iter().map(|it| it.join(" ")))
+            .join("; ")
+            .replace("--", "");
         let responses = Vec::from_iter(call.responses().iter().map(shown)).join("; ");
         let end = answer.as_ref().map(|(at, _)| at);
         format!("\n  connection {session} to {site}, [{sent}, {end:?}] {request}: {responses}")
@@ -250,7 +319,7 @@ impl<P: Subject> Simulation<P> {
         };
         let mut kinds = vec![Kind::Get, Kind::Exists, Kind::Set, Kind::Set, Kind::GetDel];
         kinds.extend([Kind::SetIfAbsent, Kind::SetIfPresent, Kind::Watch]);
-        kinds.extend([Kind::MGet, Kind::MSet].into_iter().filter(|_| P::TRANSACTS));
+        kinds.extend([Kind::MGet, Kind::MSet, Kind::HSet].into_iter().filter(|_| P::TRANSACTS));
         kinds.extend(self.plan.policy.copies_everything().then_some(Kind::Scan));
         self.sharers.send(&mut connected, &kinds);
         self.sites[connected.site].poke(connected.link.id);
@@ -259,7 +328,7 @@ impl<P: Subject> Simulation<P> {
 
     /// Records the responses of a client, once it has all.
     pub(super) fn read_shared(&mut self, client: usize) {
-        let Sharers { clients, histories, events, random, .. } = &mut self.sharers;
+        let Sharers { clients, histories, events, random, written, .. } = &mut self.sharers;
         let Some(Connected { link, site, sent, .. }) = &mut clients[client] else { return };
         if sent.is_empty() || !link.is_closed() && !link.has_news() {
             return;
@@ -270,12 +339,19 @@ impl<P: Subject> Simulation<P> {
             return;
         }
         *events += 1;
+        // Leaderless replicas and home regions list only their own keys.
+        let (policy, service) = (self.plan.policy, self.plan.policy.service());
+        let is_ordered = P::TRANSACTS || service.guaranteed_followers > 0;
+        let scans_are_fresh = is_ordered && policy.reference().is_linearizable();
         let may_be_stale = P::READS_ALONE && self.sites[*site].has_forgotten;
         let mut responses = std::mem::take(&mut link.responses).into_iter();
         for ((pair, index), count) in sent.drain(..).zip(counts) {
             let own = Vec::from_iter(responses.by_ref().take(count));
-            histories[pair][index].answer =
-                (own.len() == count && !may_be_stale).then_some((*events, own));
+            let call = &mut histories[pair][index];
+            if call.kind == Kind::Scan && own.first() == Some(&Response::OK) && scans_are_fresh {
+                *written = Some(format!("own-{}", call.value));
+            }
+            call.answer = (own.len() == count && !may_be_stale).then_some((*events, own));
         }
         let pause = millis(random, 40);
         self.after(pause, What::Sharer(client));
@@ -300,9 +376,12 @@ impl<P: Subject> Simulation<P> {
             } else if policy.keeps_unseen_values() && self.plan.faults.is_empty() {
                 result = keys.iter().try_for_each(|key| self.audit_siblings(site, key, &history));
             }
-            let is_judged = |it: &&Call| self.reference.is_judged(&format!("own-{}", it.value));
+            let is_judged = |it: &&Call| self.reference.is_judged(&it.sought);
             if let Some(call) = calls.iter().filter(is_judged).find(|it| it.misses_its_write()) {
-                result = Err(format!("wrong scan: it lacks own-{}", call.value));
+                result = Err(format!("wrong scan: it lacks {}", call.sought));
+            }
+            if self.plan.faults.is_empty() && self.plan.lost == 0 {
+                result = result.and(taken_twice(calls).map_or(Ok(()), Err));
             }
             result.map_err(|reason| reason + &told(calls))?;
         }

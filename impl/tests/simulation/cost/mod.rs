@@ -5,6 +5,7 @@
 
 mod drills;
 mod healthy;
+mod lag;
 mod outage;
 mod steady;
 mod transfers;

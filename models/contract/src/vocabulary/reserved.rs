@@ -32,6 +32,9 @@ pub enum Reserved<'a> {
     TimeRequest,
     /// It is never written. A transaction that deletes it first empties this Redis database.
     Flush(u8),
+    /// It is never written. A transaction deletes it if it makes a hash or sorted set of the key
+    /// with this digest. So another one can require that the key has not become one.
+    Type(u64),
 }
 
 impl Reserved<'_> {
@@ -63,7 +66,8 @@ impl Reserved<'_> {
             Reserved::Barrier => Some(Reserved::TimeOfDay),
             Reserved::TimeOfDay => Some(Reserved::TimeRequest),
             Reserved::TimeRequest => Some(Reserved::Flush(0)),
-            Reserved::Flush(_) => None,
+            Reserved::Flush(_) => Some(Reserved::Type(1)),
+            Reserved::Type(_) => None,
         })
     }
 
@@ -88,6 +92,7 @@ impl Reserved<'_> {
             Self::Turn(digest) => named(format!("\0turn-{digest:016x}")),
             Self::Release(node, client) => named(format!("\0release-{}-{client}", node.0)),
             Self::InDatabase(number, name) => joined(Self::DATABASES, &[&[number], name].concat()),
+            Self::Type(digest) => named(format!("\0type-{digest:016x}")),
             Self::Salt => joined(Self::PREFIX, b"\0salt"),
             Self::Barrier => joined(Self::PREFIX, b"\0barrier"),
             Self::TimeOfDay => joined(Self::PREFIX, b"\0time"),

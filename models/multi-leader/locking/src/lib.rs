@@ -74,8 +74,8 @@ pub use config::policy::{Conflict, LockLife, Locking, ReadRule};
 pub use config::safeguard::{Safeguard, Safeguards};
 pub use machine::message::Message;
 pub use machine::state::{
-    Answered, Cell, Change, Durable, Lock, Pending, Prepared, Recovery, Replica, Timer, Told,
-    Transaction,
+    Answered, Cell, Change, Claim, Durable, Lock, Pending, Prepared, Recovery, Replica, Timer,
+    Told, Transaction,
 };
 #[cfg(feature = "model-checking")]
 pub use proof::abstraction as shown;

@@ -241,7 +241,7 @@ mod tests {
                 indexed += indexes.open.len();
             }
             indexes.close_all(&mut view);
-            assert_eq!(view.into_written(), plain.into_written());
+            assert_eq!(view.into_written(&[].into()), plain.into_written(&[].into()));
         }
         assert!(indexed > 1_000, "{indexed}");
     }

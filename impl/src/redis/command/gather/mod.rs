@@ -90,6 +90,8 @@ pub(super) enum Gather {
     Done,
     /// The one number.
     Number,
+    /// The error for an addition to a string that is no number.
+    NoNumber,
     /// The members of a set.
     Members,
     /// The number of members of a set.
@@ -100,8 +102,6 @@ pub(super) enum Gather {
     Custom,
     /// The value before a change.
     Former,
-    /// This value, which a deletion removes, or nil.
-    Taken(Option<Value>),
     /// The deadline of a key.
     Deadline(TimeForm),
     /// The first response if the value was written, else the second.
@@ -117,13 +117,13 @@ impl Gather {
             | Self::Siblings
             | Self::Members
             | Self::Custom
-            | Self::Former
-            | Self::Taken(_) => true,
+            | Self::Former => true,
             Self::Present
             | Self::Length
             | Self::Type
             | Self::Done
             | Self::Number
+            | Self::NoNumber
             | Self::Cardinality
             | Self::Member(_)
             | Self::Deadline(_)
@@ -156,7 +156,7 @@ impl Gather {
             }
             Self::Values => Response::Array(outcomes.into_iter().map(value).collect()),
             Self::Done => Response::OK,
-            Self::Taken(found) => value(Outcome::Found(found.clone())),
+            Self::NoNumber => failed(Failure::Refused(Refusal::NotANumber)),
             Self::Siblings => siblings(key, outcomes, shown),
             Self::Type => kind(outcomes, shown),
             Self::Members => {

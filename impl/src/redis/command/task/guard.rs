@@ -1,44 +1,41 @@
 //! Keeps plain commands such as `GET` from taking a collection for a string.
 //!
 //! Only a transaction can tell a value's type. So a command that meets a marked value starts again
-//! as a transaction. `GETDEL` and `GETEX` would have changed the key by then, so they first *probe*
-//! it with a read. They are not always transactions, because the increments of a busy counter would
-//! starve them. Where leaderless replicas keep siblings, `GETDEL` probes too, so that it deletes
-//! only the value that it returns.
+//! as a transaction.
+//!
+//! `GETDEL` would have deleted the key by then. It is not always a transaction, because the
+//! increments of a busy counter would starve it. Instead it first *probes* the key with a read. If
+//! that finds a string, it takes the key on the condition that no transaction has made a collection
+//! of it since.
 
-use holdfast_models::vocabulary::{Operation, Outcome, Refusal, Value};
+use holdfast_models::vocabulary::{LogPosition, Operation, Outcome, Refusal, Value};
 
 use super::{Form, Freshness, Task};
 use crate::native::Failure;
 use crate::redis::codec::Response;
 use crate::redis::command::each::Each;
 use crate::redis::command::failure::failed;
-use crate::redis::command::gather::{Gather, value};
+use crate::redis::command::gather::{Gather, unexpected, value};
 use crate::redis::command::scope::Scope;
-use crate::redis::command::step::{Answered, Step};
-use crate::redis::command::tag::is_marked;
+use crate::redis::command::step::{Answered, MOST_OVERTAKEN, Step};
+use crate::redis::command::tag::{is_marked, type_register};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Guard {
     scope: Scope,
+    /// The log position of the last answer.
+    pub(super) seen: LogPosition,
+    /// Whether the last operation was the probe.
     is_probing: bool,
-    /// Whether the probe lacks writes that its connection has seen.
-    is_stale: bool,
+    probes: u16,
 }
 
 impl Task {
-    /// Adds a guard to the task, if it needs one in this scope.
+    /// Adds a guard to the task, if it needs one.
     pub(in crate::redis::command) fn guarded(self, scope: Scope) -> Self {
-        let is_needed = (scope.has_collections || scope.has_siblings && self.needs_probe())
-            && matches!(&self.form, Form::Each(each) if each.gather.depends_on_type());
-        Self {
-            guard: is_needed.then(|| Guard {
-                scope,
-                is_probing: self.needs_probe(),
-                is_stale: false,
-            }),
-            ..self
-        }
+        let is_needed = matches!(&self.form, Form::Each(each) if each.gather.depends_on_type());
+        let guard = Guard { scope, seen: LogPosition::ZERO, is_probing: false, probes: 0 };
+        Self { guard: is_needed.then_some(guard), ..self }
     }
 
     /// The scope of the transaction that the task may become.
@@ -46,57 +43,58 @@ impl Task {
         self.guard.map(|guard| guard.scope)
     }
 
-    fn needs_probe(&self) -> bool {
-        self.is_update && self.returns_values()
-    }
-
-    pub(super) fn is_probing(&self) -> bool {
-        self.guard.is_some_and(|guard| guard.is_probing)
+    /// Whether the task is a `GETDEL` of a key that may hold a collection.
+    pub(super) fn is_taking(&self) -> bool {
+        self.guard.is_some() && self.is_update && self.returns_values()
     }
 
     /// Notes that the next answer comes from a replica that lags.
     pub(crate) fn distrust(&mut self) {
-        self.guard.iter_mut().for_each(|guard| guard.is_stale = true);
         if let Form::Change { read: read @ Freshness::Assumed, .. } = &mut self.form {
             *read = Freshness::Doubted;
         }
     }
 
-    pub(super) fn on_probed(&mut self, answers: &[Answered]) -> Step {
-        self.guard = self.guard.map(|guard| Guard { is_probing: false, ..guard });
-        let has_siblings = self.scope().is_some_and(|scope| scope.has_siblings);
-        match answers {
-            [Err(Failure::Refused(Refusal::Conflict))] => Step::Replan,
-            [Err(failure)] => Step::Answer(failed(*failure)),
-            [Ok(siblings @ Outcome::Siblings(_))] => Step::Answer(value(siblings.clone())),
-            [Ok(Outcome::Found(None))] if has_siblings => Step::Answer(value(Outcome::Found(None))),
-            [Ok(Outcome::Found(found))] if has_siblings => self.delete_only(found.clone()),
-            _ if has_siblings => self.begin(),
-            _ if self.guard.is_some_and(|guard| guard.is_stale) => Step::Replan,
-            _ if answers.iter().any(may_be_collection) => Step::Replan,
-            _ => self.begin(),
+    pub(super) fn probe(&mut self) -> Step {
+        self.guard = self.guard.map(|it| Guard { is_probing: true, probes: it.probes + 1, ..it });
+        self.read()
+    }
+
+    pub(super) fn resume_taking(&mut self, answers: &[Answered]) -> Step {
+        let (Some(guard), [key]) = (&mut self.guard, &self.keys[..]) else {
+            return Step::Answer(unexpected());
+        };
+        match (answers, std::mem::take(&mut guard.is_probing)) {
+            ([Err(Failure::Refused(Refusal::Conflict))], _) if guard.probes < MOST_OVERTAKEN => {
+                self.probe()
+            }
+            ([Err(failure)], _) => Step::Answer(failed(*failure)),
+            ([Ok(Outcome::Found(None))], true) if !guard.scope.reads_may_lag => {
+                Step::Answer(Response::Nil)
+            }
+            ([answer], true) if may_be_collection(answer) => Step::Replan,
+            (_, true) => Step::Ask(vec![Operation::Transact {
+                reads: vec![key.clone()],
+                writes: vec![(key.clone(), None)],
+                unchanged: vec![(type_register(key), guard.seen)],
+            }]),
+            ([Ok(Outcome::Transacted(found))], false) => {
+                Step::Answer(value(Outcome::Found(found.first().cloned().flatten())))
+            }
+            (_, false) => Step::Answer(unexpected()),
         }
     }
 
-    /// Deletes what the probe has found, and leaves siblings that have arrived since.
-    fn delete_only(&mut self, found: Option<Value>) -> Step {
-        let deletions = self.keys.iter().map(|key| Operation::Delete { key: key.clone() });
-        let gather = Gather::Taken(found);
-        self.form = Form::Each(Box::new(Each::new(deletions.collect(), gather)));
-        self.known = Some(self.shown.clone());
-        self.begin()
-    }
-
     /// The next step, if one of the task's final answers may be about a collection.
-    pub(super) fn on_possible_collection(&self, answers: &[Answered]) -> Option<Step> {
-        self.scope()
-            .filter(|scope| scope.has_collections && answers.iter().any(may_be_collection))?;
-        let text = "INDETERMINATE the key became a hash or sorted set during the command, which may have changed it";
-        Some(if self.needs_probe() {
-            Step::Answer(Response::Error(text.to_owned()))
-        } else {
-            Step::Replan
-        })
+    pub(super) fn on_possible_collection(&mut self, answers: &[Answered]) -> Option<Step> {
+        self.guard.filter(|_| answers.iter().any(may_be_collection))?;
+        if std::mem::take(&mut self.is_update) {
+            // An addition has failed, and later updates may have taken effect. So it is not repeated,
+            // and the type only decides between two errors.
+            let reads = self.keys.iter().map(|key| Operation::Read { key: key.clone() });
+            self.form = Form::Each(Box::new(Each::new(reads.collect(), Gather::NoNumber)));
+        }
+        Some(Step::Replan)
     }
 }
 

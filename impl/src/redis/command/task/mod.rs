@@ -11,15 +11,14 @@ mod transactional;
 use std::collections::BTreeSet;
 
 use holdfast_models::vocabulary::{
-    self, Context, Key, LogPosition, Operation, Outcome, Refusal, Value,
+    self, Context, Key, LogPosition, Operation, Outcome, Refusal, Reserved, Value,
 };
 
 use super::collection::Typed;
 use super::each::Each;
 use super::edit::{Edit, Edited, length};
-use super::gather::{
-    Gather, MAX_RESPONSE, all, lengths, longest_in, members, unexpected, value, weight,
-};
+use super::gather::{Gather, MAX_RESPONSE, all, longest_in, members, unexpected, value, weight};
+use super::plan::Inspection;
 use super::step::{Answered, Step};
 use super::together::{Then, Together};
 use crate::native::{Failure, MAX_KEY, fits_within};
@@ -59,6 +58,9 @@ enum Form {
     Watch { at: LogPosition, tries: u8 },
     /// A command that drops all watched keys, with its response.
     Unwatch(Response),
+    /// The read before a look at the local store. Its answer has the log position that a `GET`
+    /// would see.
+    Look(Box<Inspection>),
 }
 
 /// Whether the read of a read-modify-write command may be trusted if its condition fails.
@@ -80,10 +82,8 @@ pub(crate) struct Footprint<'a> {
 }
 
 impl<'a> Footprint<'a> {
-    /// The footprint of a transaction with this [only key](super::Transaction::only_key).
-    pub(crate) fn of_transaction(key: Option<&'a Key>) -> Self {
-        Self { keys: key.map_or(&[], std::slice::from_ref), is_update: true }
-    }
+    /// The footprint of a transaction, which may update any key.
+    pub(crate) const OF_TRANSACTION: Self = Self { keys: &[], is_update: true };
 
     pub(crate) const fn of_read(key: &'a Key) -> Self {
         Self { keys: std::slice::from_ref(key), is_update: false }
@@ -143,6 +143,15 @@ impl Task {
         Self { keys, is_update, ..Self::of(Form::Typed(command, words)) }
     }
 
+    pub(super) fn before(look: Inspection) -> Self {
+        Self::of(Form::Look(Box::new(look)))
+    }
+
+    /// The look that follows the task, if there is one.
+    pub(super) fn look_after(&self) -> Option<Inspection> {
+        if let Form::Look(look) = &self.form { Some(Inspection::clone(look)) } else { None }
+    }
+
     pub(super) const fn is_typed(&self) -> bool {
         matches!(self.form, Form::Typed(..))
     }
@@ -158,13 +167,40 @@ impl Task {
         }
     }
 
-    /// Converts a command on several keys into one transaction, if it fits.
-    pub(super) fn together(self) -> Self {
-        let Form::Each(each) = &self.form else { return self };
-        match Together::of(each) {
+    /// Converts a command on several keys into one transaction, or refuses it.
+    pub(super) fn together(self) -> Result<Self, Response> {
+        let Form::Each(each) = &self.form else { return Ok(self) };
+        Ok(match Together::of(each)? {
             Some(together) => Self { form: Form::Together(Box::new(together)), ..self },
             None => self,
+        })
+    }
+
+    /// Whether the task is one update, after whose answer it changes nothing more. Only such a task
+    /// can be named as the predecessor of another.
+    pub(crate) fn is_one_update(&self, has_log: bool) -> bool {
+        match &self.form {
+            Form::Each(each) if self.is_update && !self.is_taking() => match each.operations[..] {
+                // Without a log, `DEL` needs a second operation for other types than strings.
+                [Operation::Take { .. }] => has_log,
+                [_] => true,
+                _ => false,
+            },
+            Form::Together(together) => together.reads.is_empty(),
+            Form::Each(_)
+            | Form::Include { .. }
+            | Form::Change { .. }
+            | Form::Typed(..)
+            | Form::Watch { .. }
+            | Form::Unwatch(_)
+            | Form::Look(_) => false,
         }
+    }
+
+    /// Whether the task is an update that also succeeds as a transaction of a lane.
+    pub(super) fn may_be_batched(&self) -> bool {
+        let is_small = self.keys.len() == 1 || self.reads().is_empty() && self.keys.len() <= 1_024;
+        self.is_update && is_small && self.may_be_queued()
     }
 
     /// Sets the causal context that the client has passed.
@@ -189,7 +225,7 @@ impl Task {
         let Form::Each(each) = &self.form else { return false };
         match answered {
             Err(Failure::Refused(Refusal::Behind)) => false,
-            _ if self.is_update => !self.is_probing(),
+            _ if self.is_update => true,
             Ok(Outcome::Found(None)) => true,
             Ok(Outcome::Siblings(_)) => matches!(each.gather, Gather::Siblings),
             Ok(_) => each.gather.returns_values(),
@@ -207,18 +243,14 @@ impl Task {
         self.is_update
     }
 
-    /// Whether the node computes the new value of its key from the old one.
-    pub(super) const fn reads_before_writing(&self) -> bool {
+    /// Whether the update depends on the old value of its key, or on the type of that value.
+    pub(super) fn reads_before_writing(&self) -> bool {
         matches!(self.form, Form::Change { .. })
-    }
-
-    /// Whether the task reads a value and then replaces it, which ends its TTL.
-    pub(super) const fn replaces(&self) -> bool {
-        matches!(&self.form, Form::Change { edit, .. } if edit.replaces())
+            || matches!(&self.form, Form::Each(each) if matches!(each.gather, Gather::Former))
     }
 
     /// The task's keys.
-    pub(super) fn names(&self) -> &[Key] {
+    pub(crate) fn names(&self) -> &[Key] {
         &self.keys
     }
 
@@ -242,7 +274,8 @@ impl Task {
                 | Form::Typed(..)
                 | Form::Change { .. }
                 | Form::Watch { .. }
-                | Form::Unwatch(_) => true,
+                | Form::Unwatch(_)
+                | Form::Look(_) => true,
             }
     }
 
@@ -253,12 +286,13 @@ impl Task {
         let weight = match &self.form {
             _ if !self.returns_values() => 0,
             Form::Each(each) => each.length + found(),
-            Form::Together(together) => {
-                let lengths = lengths(together.reads.iter(), outcomes);
-                self.keys.iter().filter_map(|key| lengths.get(key)).sum()
-            }
+            Form::Together(together) => together.weight(&self.keys, outcomes),
             Form::Change { pending, .. } => found() + pending.as_ref().map_or(0, weight),
-            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) | Form::Typed(..) => 0,
+            Form::Include { .. }
+            | Form::Watch { .. }
+            | Form::Unwatch(_)
+            | Form::Typed(..)
+            | Form::Look(_) => 0,
         };
         weight.min(MAX_RESPONSE)
     }
@@ -269,15 +303,19 @@ impl Task {
             Form::Each(each) => each.gather.returns_values(),
             Form::Together(together) => together.each.gather.returns_values(),
             Form::Change { edit, .. } => matches!(edit, Edit::Replace { tell: true, .. }),
-            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) | Form::Typed(..) => false,
+            Form::Include { .. }
+            | Form::Watch { .. }
+            | Form::Unwatch(_)
+            | Form::Typed(..)
+            | Form::Look(_) => false,
         }
     }
 
     /// The first step.
     #[must_use]
     pub(crate) fn begin(&mut self) -> Step {
-        if self.is_probing() {
-            return self.read();
+        if self.is_taking() {
+            return self.probe();
         }
         match &mut self.form {
             Form::Typed(..) => Step::Answer(unexpected()),
@@ -286,6 +324,10 @@ impl Task {
             Form::Include { .. } | Form::Change { .. } => self.read(),
             Form::Watch { .. } => Step::Ask(vec![self.look()]),
             Form::Unwatch(response) => Step::Answer(response.clone()),
+            Form::Look(_) => {
+                let (reads, (writes, unchanged)) = (vec![Reserved::Salt.key()], Default::default());
+                Step::Ask(vec![Operation::Transact { reads, writes, unchanged }])
+            }
         }
     }
 
@@ -296,8 +338,8 @@ impl Task {
     /// The next step, given the answers to the last.
     #[must_use]
     pub(crate) fn resume(&mut self, answers: Vec<Answered>) -> Step {
-        if self.is_probing() {
-            return self.on_probed(&answers);
+        if self.is_taking() {
+            return self.resume_taking(&answers);
         }
         let is_refused = answers == [Err(Failure::Refused(Refusal::Conflict))];
         let answers = match &mut self.form {
@@ -305,15 +347,11 @@ impl Task {
                 Some(answers) => answers,
                 None => return each.missing(),
             },
-            Form::Together(together) => match together.resume(answers.into_iter().next()) {
+            Form::Together(together) => match together.resume(answers) {
                 Then::Step(step) => return step,
                 Then::Outcomes(outcomes) => {
                     self.form = Form::Each(together.each.clone());
                     outcomes.into_iter().map(Ok).collect()
-                }
-                Then::Apart => {
-                    self.form = Form::Each(together.each.clone());
-                    return self.begin();
                 }
             },
             // A concurrent update has changed the value.
@@ -333,7 +371,8 @@ impl Task {
             | Form::Change { .. }
             | Form::Watch { .. }
             | Form::Unwatch(_)
-            | Form::Typed(..) => answers,
+            | Form::Typed(..)
+            | Form::Look(_) => answers,
         };
         self.on_possible_collection(&answers).unwrap_or_else(|| self.conclude(answers))
     }
@@ -351,6 +390,7 @@ impl Task {
             Form::Include { included: Some(count), .. } => Step::Answer(Response::Integer(*count)),
             Form::Include { .. } => self.include_all(outcomes),
             Form::Watch { .. } => Step::Answer(Response::OK),
+            Form::Look(_) => Step::Replan,
             Form::Together(_) | Form::Unwatch(_) | Form::Typed(..) => Step::Answer(unexpected()),
             Form::Change { pending: Some(response), .. }
                 if outcomes == [Outcome::Swapped(true)] =>

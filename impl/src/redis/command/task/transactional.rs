@@ -56,7 +56,10 @@ impl Task {
     pub(crate) fn see(&mut self, position: LogPosition) {
         if let Form::Watch { at, .. } = &mut self.form {
             *at = position;
+        } else if let Form::Together(together) = &mut self.form {
+            together.see(position);
         }
+        self.guard.iter_mut().for_each(|guard| guard.seen = position);
     }
 
     /// Whether the command may be queued in a transaction.
@@ -83,9 +86,11 @@ impl Task {
             Form::Each(each) if matches!(each.gather, Gather::Siblings) => false,
             Form::Each(each) => self.known.is_none() && each.operations.iter().all(is_possible),
             Form::Change { .. } | Form::Typed(..) => true,
-            Form::Together(_) | Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) => {
-                false
-            }
+            Form::Together(_)
+            | Form::Include { .. }
+            | Form::Watch { .. }
+            | Form::Unwatch(_)
+            | Form::Look(_) => false,
         }
     }
 
@@ -104,7 +109,7 @@ impl Task {
             | Form::Together(_)
             | Form::Include { .. }
             | Form::Change { .. } => &self.keys,
-            Form::Watch { .. } | Form::Unwatch(_) => &[],
+            Form::Watch { .. } | Form::Unwatch(_) | Form::Look(_) => &[],
         }
     }
 
@@ -176,7 +181,11 @@ impl Task {
             },
             (Form::Change { .. }, None)
             | (
-                Form::Together(_) | Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_),
+                Form::Together(_)
+                | Form::Include { .. }
+                | Form::Watch { .. }
+                | Form::Unwatch(_)
+                | Form::Look(_),
                 _,
             ) => unexpected(),
         };

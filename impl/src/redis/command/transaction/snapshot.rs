@@ -127,7 +127,7 @@ impl Snapshot {
 
     /// The writes, and their conditions if the snapshot was taken at `position`.
     pub(super) fn into_update(self, position: LogPosition) -> (Vec<(Key, Option<Value>)>, Watched) {
-        let mut writes = self.view.into_written();
+        let mut writes = self.view.into_written(&self.read);
         // A full store has to accept a batch that only deletes.
         if writes.iter().any(|(_, value)| value.is_some()) {
             writes.extend(self.time.and_then(Reading::floor));

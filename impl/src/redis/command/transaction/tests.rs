@@ -210,7 +210,7 @@ fn a_command_that_is_not_allowed_in_transactions_aborts_one() {
         "SIBLINGS x",
         "GET",
         "BOGUS",
-        "SELECT 1",
+        "SCRIPT FLUSH",
     ] {
         let (mut store, mut one) = (Store::new(), Connection::new());
         assert_eq!(one.say(&mut store, "WATCH x"), Response::OK);

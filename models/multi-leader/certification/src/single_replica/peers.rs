@@ -4,8 +4,8 @@
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Command, Executed, LogEntry, LogPosition, Operation, Outcome, ReplicaId,
-    RequestId,
+    Author, ClientId, Clocks, Command, Executed, LogEntry, LogPosition, Operation, Outcome,
+    ReplicaId, RequestId, Timestamp,
 };
 use holdfast_single_leader::{self as single_leader, single_replica};
 
@@ -70,7 +70,8 @@ impl Cast {
             for (&Author { client, request }, executed) in
                 replica.pending.iter().filter(|_| copy.commit_position == commit)
             {
-                let operation = Operation::Certify(Box::new(executed.clone()));
+                let mut operation = Operation::Certify(Box::new(executed.clone()));
+                operation.stamp(Clocks::new(Timestamp(0), Timestamp(0)));
                 append(vec![LogEntry {
                     epoch,
                     command: Command::Update { client, request, operation },

@@ -1,6 +1,6 @@
 //! Deletes a key of any type, and overwrites a key that holds several types.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::event::Change;
 use super::step::Turn;
@@ -30,7 +30,8 @@ impl Turn<'_> {
     ///
     /// # Other settings
     /// - `limit escrow`: a counter is never cleared (rule 3.5), because other replicas may be
-    ///   spending their quotas. A `Write` or `Delete` of its key gets `AnotherKind`.
+    ///   spending their quotas. A `Delete` of its key removes only the other types. It gets
+    ///   `AnotherKind` if there are none, and a `Write` always does.
     pub(crate) fn decide_overwrite(
         &self,
         key: &Key,
@@ -44,8 +45,12 @@ impl Turn<'_> {
         }
         let known = known.filter(|_| self.policy.register == RegisterRule::KeepAll);
         let has_seen_all = known.is_none_or(|it| self.replica.durable.delivered.is_subset(it));
-        let keeps_counter = self.policy.limit == Limit::Escrow || value.is_some() && !has_seen_all;
-        if cell.counter.is_used() && keeps_counter {
+        let has_quotas = self.policy.limit == Limit::Escrow && cell.counter.is_used();
+        let is_refused = match value {
+            Some(_) => has_quotas || cell.counter.is_used() && !has_seen_all,
+            None => has_quotas && !cell.is_mixed(),
+        };
+        if is_refused {
             return Err(Outcome::Refused(Refusal::AnotherKind));
         }
         let mut beside = known.map_or_else(BTreeSet::new, |it| cell.register.unknown_to(it));
@@ -60,7 +65,7 @@ impl Turn<'_> {
             let elements = cell.set.additions().chain(visible.map(|it| it.dot));
             beside.extend(elements.filter(|dot| !known.contains(*dot)));
         }
-        let sums = cell.counter.sums;
+        let sums = if has_quotas { BTreeMap::new() } else { cell.counter.sums };
         Ok((key.clone(), Change::Clear { value, sums, beside }, Outcome::Done))
     }
 }

@@ -13,22 +13,23 @@
 use super::event::Change;
 use super::step::Turn;
 use crate::{Limit, Message, Safeguard, Want};
-use holdfast_contract::vocabulary::{Author, Key, Outcome, Refusal, ReplicaId};
+use holdfast_contract::vocabulary::{Author, Key, Outcome, Refusal, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
     /// Asks other replicas for escrow quota, after this replica has refused a decrement because its
     /// own quota was too small. `author` identifies the refused request, and `amount` is negative.
     ///
-    /// The request goes to every replica that has quota and that sends its updates to this replica.
-    /// Asking only the replica with the largest quota would not be enough, because that replica may
-    /// be down.
+    /// The request goes to every replica that has quota, in any topology. The grant is an update,
+    /// and travels like the others. Asking only the replica with the largest quota would not be
+    /// enough, because that replica may be down.
     pub(crate) fn ask_for_rights(&mut self, author: Author, key: &Key, amount: i64) {
         let counter = self.cell(key).counter;
         let missing = -(counter.rights(self.me) + i128::from(amount));
         let (Limit::Escrow, Ok(lacking)) = (self.policy.limit, u64::try_from(missing)) else {
             return;
         };
-        for source in self.sources().iter().filter(|source| counter.rights(*source) > 0) {
+        let others = ReplicaSet::first(self.policy.replicas).without(self.me);
+        for source in others.iter().filter(|id| counter.rights(*id) > 0) {
             let given = counter.given(source, self.me);
             self.send(source, Message::Want(Want { key: key.clone(), lacking, given, author }));
         }
@@ -49,11 +50,8 @@ impl Turn<'_> {
     pub(crate) fn on_want(&mut self, from: ReplicaId, want: Want) {
         let Want { key, lacking, given, author } = want;
         let counter = self.cell(&key).counter;
-        let is_known = counter.given(self.me, from) > given;
-        if is_known || !self.policy.neighbours(self.me).contains(from) {
-            // ignored: the request needs no answer if more escrow quota is already on its way. It
-            // cannot be answered if, in this topology, this replica sends no updates to the
-            // requester.
+        if counter.given(self.me, from) > given {
+            // ignored: more escrow quota is already on its way.
             return;
         }
         let own = u64::try_from(counter.rights(self.me)).unwrap_or_default();

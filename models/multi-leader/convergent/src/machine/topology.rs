@@ -10,7 +10,7 @@ const HUB: ReplicaId = ReplicaId(0);
 impl Convergent {
     /// The replicas that `me` sends its updates to.
     #[must_use]
-    pub(crate) fn neighbours(&self, me: ReplicaId) -> ReplicaSet {
+    pub fn neighbours(&self, me: ReplicaId) -> ReplicaSet {
         let all = ReplicaSet::first(self.replicas);
         let told = match self.topology {
             Topology::AllToAll => all,

@@ -194,6 +194,10 @@ impl Turn<'_> {
             {
                 known.insert(dot);
                 let cell = self.cell(key);
+                // Elements remain only if the client has not seen them.
+                if cell.set.is_used() || cell.text.is_used() {
+                    return known;
+                }
                 if cell.register.unknown_to(&known).is_empty() {
                     return self.replica.durable.delivered.clone();
                 }

@@ -111,6 +111,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Stocks";
         reached A_GIVEN_RIGHT_IS_USED, EVERYBODY_HAS_EVERYTHING;
         holds STOCK_IS_NEVER_OVERDRAWN, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
+    "rights-cross-the-hub"
+        "Does a spoke of a star receive an escrow right that only another spoke has?"
+        Convergent { topology: crate::Topology::Star, ..escrow_of_three() }, ONCE,
+        &[client(&[add("n", 1, 2), add("n", -1, 1), add("n", -1, 1)])];
+        reached A_GIVEN_RIGHT_IS_USED;
+        holds STOCK_IS_NEVER_OVERDRAWN;
+
     "richest-cannot-be-asked" [B32]
         "Does a replica receive an escrow right if the replica with most rights is unreachable?"
         escrow_of_three(), without_asking(&[(1, 0)]), WANTED_AT_TWO;

@@ -256,6 +256,12 @@ fn clients() -> Vec<Case> {
         (2, &[0], Blindly(Write(KEY, "2"))),
         (2, &[], Blindly(Delete(KEY))),
     ];
+    let cleared_beside: &[Made] = &[
+        (1, &[], Asked(Include(KEY, "a"))),
+        (2, &[], Asked(Write(KEY, "1"))),
+        (2, &[0], Blindly(Write(KEY, "2"))),
+    ];
+    let counted: &[Made] = &[(1, &[], Asked(Write(KEY, "1"))), (2, &[], Asked(Add(KEY, 2)))];
     let between: &[Made] = &[
         (1, &[], Asked(Insert(KEY, 0, "a"))),
         (1, &[], Asked(Insert(KEY, 0, "b"))),
@@ -263,6 +269,8 @@ fn clients() -> Vec<Case> {
     ];
     let all = [
         ("keeps-siblings", beside, script(&[Write(KEY, "3")])),
+        ("keeps-another-type", cleared_beside, script(&[Write(KEY, "3")])),
+        ("clears-knowingly", counted, knowing(&[Write(KEY, "3"), Delete(KEY)])),
         ("types-between", between, script(&[Insert(KEY, 1, "c")])),
         ("swaps", siblings, script(&[CompareAndSet(KEY, Some("2"), "3"), Take(KEY)])),
         ("writes-knowingly", siblings, knowing(&[Write(KEY, "3"), Take(KEY)])),

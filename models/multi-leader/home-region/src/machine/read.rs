@@ -43,7 +43,7 @@ impl Turn<'_> {
         match self.role(key, &asked) {
             Role::Home => self.show_latest(key, &asked),
             Role::NotYetHome => {
-                self.answer(&asked, Outcome::Refused(Refusal::Unavailable), 0);
+                self.answer(&asked, Outcome::Refused(Refusal::Behind), 0);
             }
             // Forward the read even if the home is suspected, because only an update can cause a
             // takeover.

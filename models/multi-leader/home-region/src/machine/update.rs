@@ -24,8 +24,8 @@ impl Turn<'_> {
     ///    token, so a huge token could make the clock overflow.
     /// 3. If this region is the key's home, *decide* the request.
     /// 4. If this region is not the key's home, but the request was forwarded with at least the
-    ///    key's epoch at this region, refuse with `Unavailable`. The sender knows of a move that
-    ///    has not arrived here yet.
+    ///    key's epoch at this region, refuse with `Behind`. The sender knows of a move that has
+    ///    not arrived here yet, so a retry will succeed.
     /// 5. Otherwise, send the request to the key's home in a `Forward` message. Set the message's
     ///    field `epoch` to the key's epoch, and its field `by` to the region that the client
     ///    contacted.
@@ -48,7 +48,7 @@ impl Turn<'_> {
         match self.role(&key, &asked) {
             Role::Home => self.decide(&key, &asked, Vec::new()),
             Role::NotYetHome => {
-                self.answer(&asked, Outcome::Refused(Refusal::Unavailable), 0);
+                self.answer(&asked, Outcome::Refused(Refusal::Behind), 0);
             }
             Role::Elsewhere(home, _) if self.is_gone(home) => {
                 let taken_over = self.take_over(&key);

@@ -2,7 +2,7 @@
 //! sequence diagrams.
 
 use crate::machine::state::Cell;
-use crate::{Durable, Locking, Message, Replica, Timer, Transaction};
+use crate::{Claim, Durable, Locking, Message, Replica, Timer, Transaction};
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{Description, Item, Narrate, Property, View, Violation, derived_kinds};
@@ -21,7 +21,9 @@ impl Narrate for Locking {
 
     fn message(message: &Message) -> String {
         match message {
-            Message::Lock(transaction, key) => format!("lock {key} for {transaction}"),
+            Message::Lock(Claim { transaction, .. }, key) => {
+                format!("lock {key} for {transaction}")
+            }
             Message::Granted { transaction, grant } => {
                 format!("locked for {transaction}, with fencing token {grant}")
             }
@@ -72,9 +74,9 @@ impl Narrate for Locking {
             .iter()
             .map(|(key, lock)| Item::new(format!("{key} for {}", short(&lock.holder))));
         let waiting = replica.waiting.iter().flat_map(|(key, queue)| {
-            queue
-                .iter()
-                .map(move |it| Item::new(format!("{} waits for {key}", short(it))).tentative(true))
+            queue.iter().map(move |it| {
+                Item::new(format!("{} waits for {key}", short(&it.transaction))).tentative(true)
+            })
         });
         Description::default()
             .with_items("coordinates", pending)
@@ -107,7 +109,7 @@ impl Narrate for Locking {
         message: &Message,
         after: &Replica,
     ) -> Option<String> {
-        let Message::Lock(transaction, key) = message else { return None };
+        let Message::Lock(Claim { transaction, .. }, key) = message else { return None };
         let prepared = after.durable.prepared.get(key).map(|prepared| prepared.transaction);
         let holder = prepared.or(after.locks.get(key).map(|lock| lock.holder))?;
         (holder != *transaction).then(|| format!("does not grant the lock: {holder} holds {key}"))
@@ -134,7 +136,7 @@ impl Narrate for Locking {
         }
         for (key, waiting) in &after.waiting {
             if before.is_none_or(|before| before.waiting.get(key) != Some(waiting)) {
-                let waiting: Vec<_> = waiting.iter().map(ToString::to_string).collect();
+                let waiting: Vec<_> = waiting.iter().map(|it| it.transaction.to_string()).collect();
                 told.push(format!("lets {} wait for {key}", waiting.join(" and ")));
             }
         }

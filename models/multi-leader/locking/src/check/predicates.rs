@@ -32,7 +32,7 @@ pub(crate) fn holder(replica: &Replica, key: &Key) -> Option<Transaction> {
 /// The transactions that a replica coordinates, and those that hold a lock there or wait for one.
 pub(crate) fn names(replica: &Replica) -> impl Iterator<Item = Transaction> {
     let holders = replica.locks.values().map(|lock| lock.holder);
-    let waiting = replica.waiting.values().flatten();
+    let waiting = replica.waiting.values().flatten().map(|claim| &claim.transaction);
     replica.pending.keys().chain(waiting).copied().chain(holders)
 }
 

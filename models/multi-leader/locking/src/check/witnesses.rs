@@ -35,7 +35,7 @@ properties! { for Locking;
             view.running().any(|(_, replica)| {
                 replica.locks.iter().any(|(key, lock)| {
                     let waiting = replica.waiting.get(key);
-                    lock.holder == other && waiting.is_some_and(|waiting| waiting.contains(&one))
+                    lock.holder == other && waiting.is_some_and(|waiting| waiting.iter().any(|it| it.transaction == one))
                 })
             })
         };

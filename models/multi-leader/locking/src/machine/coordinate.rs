@@ -1,9 +1,9 @@
 //! The coordinator's side of an update. The coordinator locks the key at all replicas, asks them to
 //! prepare, decides whether to commit, and sends them the decision.
 
-use super::state::{Change, Pending, Transaction};
+use super::state::{Change, Claim, Pending, Transaction};
 use super::step::Turn;
-use crate::{Message, Safeguard};
+use crate::{Conflict, Message, Safeguard};
 use holdfast_contract::vocabulary::{
     Author, ClientId, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Request, RequestId,
     Value, added,
@@ -22,6 +22,8 @@ impl Turn<'_> {
     ///    crash. Add a transaction with the id (`time`, this replica's id) to `pending`, and send
     ///    `Lock` only to this replica itself. Because the local lock is taken first, this
     ///    coordinator's transactions for one key reach the other replicas one at a time.
+    /// 4. Remove the client from `aborted`. If the request was there, the transaction's claim has
+    ///    the `since` that is recorded with it. Otherwise `since` is the new `time`.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if self.is_duplicate(client, &request) {
             return;
@@ -36,7 +38,9 @@ impl Turn<'_> {
         let transaction = Transaction { time: durable.time, coordinator: self.me };
         // Persist the clock, so that this transaction's id is not used again after a crash.
         self.persist();
+        let retried = self.replica.aborted.remove(&client).filter(|(id, _)| *id == request.id);
         let pending = Pending {
+            since: retried.map_or(transaction.time, |(_, since)| since),
             client,
             request,
             granted: Default::default(),
@@ -70,14 +74,14 @@ impl Turn<'_> {
     pub(crate) fn send_lock(&mut self, transaction: Transaction) {
         let Some(pending) = self.replica.pending.get(&transaction) else { return };
         let Some(key) = pending.request.operation.key().cloned() else { return };
-        let granted = &pending.granted;
+        let (granted, claim) = (&pending.granted, Claim { since: pending.since, transaction });
         let asked: Vec<_> = if granted.contains_key(&self.me) {
             self.policy.others(self.me).filter(|id| !granted.contains_key(id)).collect()
         } else {
             vec![self.me]
         };
         for replica in asked {
-            self.send(replica, Message::Lock(transaction, key.clone()));
+            self.send(replica, Message::Lock(claim, key.clone()));
         }
     }
 
@@ -209,7 +213,17 @@ impl Turn<'_> {
     /// 1. *Abort* the transaction. If it has no `change` yet, refuse its request with `Locked`.
     ///    Otherwise answer `Indeterminate`, because some replicas may have prepared it. If the
     ///    disks of all others were then lost, a recovery would commit it.
+    /// 2. Record the request and its `since` in `aborted`, so that a retry keeps its age.
+    ///
+    /// # Other settings
+    /// - `conflict wait`, `conflict die`: nothing is recorded in `aborted` (rule 2.4), because age
+    ///   decides no conflict.
     pub(crate) fn on_refused(&mut self, transaction: Transaction) {
+        if let Some(pending) = self.replica.pending.get(&transaction)
+            && self.policy.conflict == Conflict::WaitDie
+        {
+            self.replica.aborted.insert(pending.client, (pending.request.id, pending.since));
+        }
         let is_careful = self.policy.has(Safeguard::OwnLockChecked);
         let outcome = self.replica.pending.get(&transaction).map(|pending| match pending.change {
             Some(_) if is_careful => Outcome::Indeterminate,

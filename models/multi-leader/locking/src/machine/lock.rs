@@ -1,7 +1,7 @@
 //! The lock table of one replica: it grants locks on keys, and queues or refuses the transactions
 //! that find a key locked.
 
-use super::state::{Lock, Transaction};
+use super::state::{Claim, Lock, Transaction};
 use super::step::Turn;
 use crate::{Conflict, LockLife, Message};
 use holdfast_contract::vocabulary::Key;
@@ -21,7 +21,8 @@ impl Turn<'_> {
     ///    and *pass the key on*.
     /// 4. If another transaction holds the key, add this transaction to the queue in `waiting` if
     ///    it is older than the holder, and answer `Refused` if it is younger. Because only older
-    ///    transactions wait for younger ones, no deadlock can form (wait-die).
+    ///    transactions wait for younger ones, no deadlock can form (wait-die). Their claims say
+    ///    which is older. A prepared holder's `since` counts as its `time`.
     ///
     /// # Other settings
     /// - `conflict wait`, `conflict die`: these settings replace wait-die when a lock is requested
@@ -30,8 +31,8 @@ impl Turn<'_> {
     /// - `lock-life N`: a lock expires N ticks after it was granted, and a new `Lock` then treats
     ///   the key as having no holder (step 3 of rule 3.1). An expired lock still belongs to its
     ///   transaction until the key is granted to another one.
-    pub(crate) fn on_lock(&mut self, transaction: Transaction, key: Key) {
-        let durable = &mut self.replica.durable;
+    pub(crate) fn on_lock(&mut self, claim: Claim, key: Key) {
+        let (transaction, durable) = (claim.transaction, &mut self.replica.durable);
         durable.time = durable.time.max(transaction.time);
         if let Some(lock) = self.replica.locks.get(&key)
             && lock.holder == transaction
@@ -45,18 +46,18 @@ impl Turn<'_> {
         match self.holder(&key) {
             // ignored: the transaction is prepared here, so its coordinator has already received
             // the grant.
-            Some(holder) if holder == transaction => {}
+            Some(holder) if holder.transaction == transaction => {}
             None | Some(_) if is_over => {
                 self.send(transaction.coordinator, Message::Refused(transaction));
             }
             None => {
                 // Join the queue instead of taking the lock directly: older transactions may be
                 // waiting for a lock that has just expired.
-                self.replica.waiting.entry(key.clone()).or_default().insert(transaction);
+                self.replica.waiting.entry(key.clone()).or_default().insert(claim);
                 self.pass_on(&key);
             }
-            Some(holder) if self.may_wait(transaction, holder) => {
-                self.replica.waiting.entry(key).or_default().insert(transaction);
+            Some(holder) if self.may_wait(claim, holder) => {
+                self.replica.waiting.entry(key).or_default().insert(claim);
             }
             Some(_) => self.send(transaction.coordinator, Message::Refused(transaction)),
         }
@@ -64,13 +65,13 @@ impl Turn<'_> {
 
     /// The transaction that holds `key` at this replica, because it is prepared for the key or has
     /// an unexpired lock on it.
-    fn holder(&self, key: &Key) -> Option<Transaction> {
+    fn holder(&self, key: &Key) -> Option<Claim> {
         if let Some(prepared) = self.replica.durable.prepared.get(key) {
-            return Some(prepared.transaction);
+            return Some(prepared.transaction.into());
         }
         let lock = self.replica.locks.get(key)?;
         let is_over = lock.until.is_some_and(|until| until <= self.now);
-        (!is_over).then_some(lock.holder)
+        (!is_over).then_some(Claim { since: lock.since, transaction: lock.holder })
     }
 
     /// Whether this replica has already granted `key` to `transaction`, or to a younger transaction
@@ -82,15 +83,15 @@ impl Turn<'_> {
         youngest.is_some_and(|youngest| *youngest >= transaction.time)
     }
 
-    fn may_wait(&self, transaction: Transaction, holder: Transaction) -> bool {
+    fn may_wait(&self, claim: Claim, holder: Claim) -> bool {
         match self.policy.conflict {
             Conflict::Wait => true,
-            Conflict::WaitDie => transaction < holder,
+            Conflict::WaitDie => claim < holder,
             Conflict::Die => false,
         }
     }
 
-    fn grant(&mut self, transaction: Transaction, key: &Key) {
+    fn grant(&mut self, Claim { since, transaction }: Claim, key: &Key) {
         let mut cell = self.replica.durable.cell(key);
         cell.grants = cell.grants.saturating_add(1);
         let grant = cell.grants;
@@ -101,7 +102,7 @@ impl Turn<'_> {
             LockLife::UntilReleased => None,
             LockLife::Ticks(ticks) => Some(self.now.plus(ticks)),
         };
-        self.replica.locks.insert(key.clone(), Lock { holder: transaction, grant, until });
+        self.replica.locks.insert(key.clone(), Lock { holder: transaction, since, grant, until });
         self.send(transaction.coordinator, Message::Granted { transaction, grant });
     }
 
@@ -125,7 +126,7 @@ impl Turn<'_> {
             if self.may_wait(other, next) {
                 waiting.insert(other);
             } else {
-                self.send(other.coordinator, Message::Refused(other));
+                self.send(other.transaction.coordinator, Message::Refused(other.transaction));
             }
         }
         if !waiting.is_empty() {
@@ -145,7 +146,7 @@ impl Turn<'_> {
 
     fn stop_waiting(&mut self, transaction: Transaction, key: &Key) {
         if let Some(waiting) = self.replica.waiting.get_mut(key) {
-            waiting.remove(&transaction);
+            waiting.retain(|claim| claim.transaction != transaction);
             if waiting.is_empty() {
                 self.replica.waiting.remove(key);
             }

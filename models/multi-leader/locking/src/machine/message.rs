@@ -19,7 +19,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Change, Told, Transaction};
+use crate::{Change, Claim, Told, Transaction};
 use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::Key;
 
@@ -27,7 +27,7 @@ use holdfast_contract::vocabulary::Key;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Kinds)]
 pub enum Message {
     /// The coordinator asks a participant to lock the key for the transaction.
-    Lock(Transaction, Key),
+    Lock(Claim, Key),
     /// A participant reports to the coordinator that it has locked the key for the transaction.
     Granted {
         /// The transaction that holds the lock.

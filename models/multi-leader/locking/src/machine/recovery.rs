@@ -53,9 +53,9 @@ impl Turn<'_> {
         let prepared = durable.prepared.iter();
         let prepared = prepared.map(|(key, prepared)| (prepared.transaction, key.clone()));
         let locked = locks.iter().map(|(key, lock)| (lock.holder, key.clone()));
-        let waiting = waiting.iter().flat_map(|(key, transactions)| {
-            transactions.iter().map(|transaction| (*transaction, key.clone()))
-        });
+        let waiting = waiting
+            .iter()
+            .flat_map(|(key, claims)| claims.iter().map(|claim| (claim.transaction, key.clone())));
         prepared.chain(locked).chain(waiting).collect()
     }
 

@@ -25,7 +25,9 @@ pub struct Replica {
     /// is replaced by an entry in `prepared`.
     pub locks: BTreeMap<Key, Lock>,
     /// For each key, the queue of transactions that wait for its lock at this replica.
-    pub waiting: BTreeMap<Key, BTreeSet<Transaction>>,
+    pub waiting: BTreeMap<Key, BTreeSet<Claim>>,
+    /// For each client whose last update was aborted, that request with its claim's `since`.
+    pub aborted: BTreeMap<ClientId, (RequestId, u64)>,
     /// The answers that this replica has collected in its current recovery.
     pub recovery: Recovery,
 }
@@ -111,14 +113,30 @@ pub struct Answered {
     pub outcome: Outcome,
 }
 
-/// The id of a transaction, which performs one update. Ids are unique, and a lower id means an
-/// older transaction.
+/// The id of a transaction, which is one attempt to perform an update. Ids are unique.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transaction {
     /// The coordinator's Lamport time when the transaction began.
     pub time: u64,
     /// The replica that coordinates the transaction. Its id breaks ties between equal times.
     pub coordinator: ReplicaId,
+}
+
+/// A transaction with its age, which decides conflicts. A lower claim is older.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Claim {
+    /// The time of the first transaction for the same request. So a request that is retried gets
+    /// older, and wins in the end.
+    pub since: u64,
+    /// The transaction that needs the lock.
+    pub transaction: Transaction,
+}
+
+impl From<Transaction> for Claim {
+    /// The claim of a request's first transaction.
+    fn from(transaction: Transaction) -> Self {
+        Self { since: transaction.time, transaction }
+    }
 }
 
 /// What a coordinator keeps in memory about a transaction that it has not yet committed or aborted.
@@ -128,6 +146,8 @@ pub struct Pending {
     pub client: ClientId,
     /// The client's request.
     pub request: Request,
+    /// The age of the transaction's claim.
+    pub since: u64,
     /// The replicas that have locked the key for this transaction, each with its grant number.
     pub granted: BTreeMap<ReplicaId, u64>,
     /// The transaction's effect. It is `None` until all replicas have locked the key, because it
@@ -142,6 +162,8 @@ pub struct Pending {
 pub struct Lock {
     /// The transaction that holds the lock.
     pub holder: Transaction,
+    /// The age of the holder's claim.
+    pub since: u64,
     /// The grant number, which serves as a fencing token: a `Prepare` is accepted only if it
     /// carries this number.
     pub grant: u64,

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use super::state::{Durable, Replica};
-use crate::{Locking, Message, ReadRule, Safeguard, Timer};
+use crate::{Claim, Locking, Message, ReadRule, Safeguard, Timer};
 use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{
     ClientId, Map, Outcome, Refusal, ReplicaId, Reply, Request, RequestId, Timestamp, Token,
@@ -49,6 +49,7 @@ impl Protocol for Locking {
             heard: Default::default(),
             locks: Default::default(),
             waiting: Default::default(),
+            aborted: Default::default(),
             recovery: Default::default(),
         };
         let mut turn = Turn::new(self, me, now, &mut replica, effects);
@@ -161,7 +162,7 @@ impl<'a> Turn<'a> {
                 // ignored: a recovering replica takes no part in transactions. The sender resends
                 // the message until it gets an answer.
             }
-            Message::Lock(transaction, _)
+            Message::Lock(Claim { transaction, .. }, _)
             | Message::Prepare { transaction, .. }
             | Message::Decided { transaction, .. }
                 if transaction.coordinator != from =>
@@ -178,7 +179,7 @@ impl<'a> Turn<'a> {
                 // ignored: these messages are for the transaction's coordinator, which is another
                 // replica.
             }
-            Message::Lock(transaction, key) => self.on_lock(transaction, key),
+            Message::Lock(claim, key) => self.on_lock(claim, key),
             Message::Granted { transaction, grant } => self.on_granted(from, transaction, grant),
             Message::Prepare { transaction, key, grant, change } => {
                 self.on_prepare(transaction, key, grant, change);

@@ -68,7 +68,9 @@ impl Cast {
     ) {
         let (transaction, key, durable) = (*transaction, || Key::from(KEY), &replica.durable);
         let (from, cell) = (transaction.coordinator, durable.cell(&key()));
-        sent.push((from, Message::Lock(transaction, key())));
+        // The transactions of every other peer retry the oldest request of all.
+        let since = if from.0 % 2 == 0 { 1 } else { transaction.time };
+        sent.push((from, Message::Lock(crate::Claim { since, transaction }, key())));
         if cell.granted.get(&from) >= Some(&transaction.time) {
             sent.push((
                 from,

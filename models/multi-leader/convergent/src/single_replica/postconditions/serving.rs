@@ -49,6 +49,14 @@ impl Postconditions<'_> {
             !request.operation.is_update() || noted == Some((request.id, &right)),
             "remember its answer",
         )?;
+        if let (Operation::Write { .. } | Operation::Delete { .. }, Outcome::Done) =
+            (&request.operation, &right)
+        {
+            demand(
+                cell(is, key).kind() != Some(Kind::Counter) || self.policy.limit == Limit::Escrow,
+                "remove the counter of a key that it overwrites",
+            )?;
+        }
         if let (Operation::Add { amount, .. }, Outcome::Counted(total)) =
             (&request.operation, &right)
         {
@@ -148,12 +156,11 @@ impl Postconditions<'_> {
             && self.policy.register == crate::RegisterRule::KeepAll
             && (request.terms.context.as_ref())
                 .is_some_and(|it| !self.was.durable.delivered.is_subset(it));
-        !has_quotas
-            && if cell.is_mixed() {
-                deletes || !may_lack_additions
-            } else {
-                deletes && !has_changed_type
-            }
+        match (deletes, cell.is_mixed()) {
+            (true, true) => true,
+            (true, false) => !has_quotas && !has_changed_type,
+            (false, is_mixed) => is_mixed && !has_quotas && !may_lack_additions,
+        }
     }
 
     fn added(&self, cell: &Cell, amount: i64) -> Outcome {
@@ -189,11 +196,7 @@ impl Postconditions<'_> {
 
     fn wants(&self, key: &Key, amount: i64) -> Verdict {
         let (Self { step, policy, .. }, counter) = (*self, cell(self.was, key).counter);
-        let has_rights = |id: &ReplicaId| {
-            policy.limit == Limit::Escrow
-                && policy.neighbours(*id).contains(step.me)
-                && counter.rights(*id) > 0
-        };
+        let has_rights = |id: &ReplicaId| policy.limit == Limit::Escrow && counter.rights(*id) > 0;
         let is_asked = |id: ReplicaId| {
             let right = (-counter.rights(step.me) - i128::from(amount), counter.given(id, step.me));
             step.sent_to(id).any(|it| matches!(it, Message::Want(want) if (i128::from(want.lacking), want.given) == right))
@@ -207,9 +210,7 @@ impl Postconditions<'_> {
     pub(super) fn gives(&self, to: ReplicaId, want: &Want) -> Verdict {
         let (me, [was, is]) =
             (self.step.me, [self.was, self.is].map(|it| cell(it, &want.key).counter));
-        let is_due = self.was.durable.doubt.is_none()
-            && was.given(me, to) <= want.given
-            && self.policy.neighbours(me).contains(to);
+        let is_due = self.was.durable.doubt.is_none() && was.given(me, to) <= want.given;
         let own = u64::try_from(was.rights(me)).unwrap_or(0);
         let room = u64::MAX - was.given(me, to);
         let gifts = if is_due { want.lacking.min(own).min(room)..=own } else { 0..=0 };

@@ -58,7 +58,7 @@ impl Postconditions<'_> {
         } else if !is_home && epoch >= record.epoch {
             self.only_answers(
                 asked,
-                Some((Outcome::Refused(Refusal::Unavailable), 0)),
+                Some((Outcome::Refused(Refusal::Behind), 0)),
                 "refuse a request until the key has arrived at its new home",
             )
         } else if is_home || is_update && self.is.suspected.contains(record.home) {

@@ -6,7 +6,7 @@ use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Author, ClientId, Outcome, Refusal, Request};
 
 use super::{Postconditions, Verdict};
-use crate::{Change, Message, Pending, Timer, Transaction};
+use crate::{Change, Claim, Conflict, Message, Pending, Timer, Transaction};
 
 impl Postconditions<'_> {
     pub(super) fn coordinates(&self) -> Verdict {
@@ -72,6 +72,10 @@ impl Postconditions<'_> {
         } else {
             let waits = is.pending.values().filter(of_client).map(|it| &it.request).eq([request]);
             let is_refused = outcome == Some(&Outcome::Refused(Refusal::Locked));
+            let earlier = was.aborted.get(&client).filter(|(id, _)| *id == request.id);
+            let since = earlier.map_or(is.durable.time, |(_, since)| *since);
+            let keeps_age = is.pending.values().filter(of_client).all(|it| it.since == since);
+            demand(keeps_age, "give a retry the age of its first attempt")?;
             is.durable.time > was.durable.time
                 && (waits && outcome.is_none() || is_refused || step.protocol.replicas == 1)
         };
@@ -107,7 +111,10 @@ impl Postconditions<'_> {
             let silent =
                 step.others().iter().filter(|it| is_due && !pending.granted.contains_key(it));
             return demand(
-                step.tells(silent, &Message::Lock(transaction, key.clone())),
+                step.tells(
+                    silent,
+                    &Message::Lock(Claim { since: pending.since, transaction }, key.clone()),
+                ),
                 "ask for all locks",
             );
         };
@@ -164,6 +171,12 @@ impl Postconditions<'_> {
             }
             Some(Input::Message { message: Message::Disregard(_), .. }) => locked,
             Some(Input::Message { message: Message::Refused(of), .. }) if *of == transaction => {
+                let noted =
+                    is.aborted.get(&pending.client) == Some(&(pending.request.id, pending.since));
+                demand(
+                    noted || step.protocol.conflict != Conflict::WaitDie,
+                    "remember the age of a refused request",
+                )?;
                 locked
             }
             Some(Input::Message { message: Message::Granted { transaction: of, .. }, .. })

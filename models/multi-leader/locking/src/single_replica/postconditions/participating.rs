@@ -5,12 +5,14 @@ use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Key, Outcome, Refusal};
 
 use super::{Postconditions, Verdict};
-use crate::{Conflict, Message, Prepared, ReadRule, Replica, Timer, Transaction};
+use crate::{Claim, Conflict, Message, Prepared, ReadRule, Replica, Timer, Transaction};
 
 /// The transactions that hold the lock of a key, or wait for it.
 fn wanting(replica: &Replica) -> impl Iterator<Item = (Transaction, &Key)> {
-    let waiting =
-        replica.waiting.iter().flat_map(|(key, all)| all.iter().map(move |it| (*it, key)));
+    let waiting = replica
+        .waiting
+        .iter()
+        .flat_map(|(key, all)| all.iter().map(move |it| (it.transaction, key)));
     waiting.chain(replica.locks.iter().map(|(key, lock)| (lock.holder, key)))
 }
 
@@ -23,7 +25,12 @@ impl Postconditions<'_> {
                 [lock.holder.coordinator],
                 &Message::Granted { transaction: lock.holder, grant: lock.grant },
             );
-            let is_oldest = is.waiting.get(key).into_iter().flatten().all(|it| lock.holder < *it);
+            let is_oldest = is
+                .waiting
+                .get(key)
+                .into_iter()
+                .flatten()
+                .all(|it| (lock.since, lock.holder) < (it.since, it.transaction));
             demand(
                 is_told && is_oldest && lock.grant > was.durable.cell(key).grants,
                 "grant a lock to the oldest waiting transaction, with a new fencing token",
@@ -40,8 +47,8 @@ impl Postconditions<'_> {
             )?;
         }
         match step.input {
-            Some(Input::Message { message: Message::Lock(transaction, key), .. }) => {
-                self.locks(*transaction, key)
+            Some(Input::Message { message: Message::Lock(claim, key), .. }) => {
+                self.locks(*claim, key)
             }
             Some(Input::Message {
                 from,
@@ -130,7 +137,7 @@ impl Postconditions<'_> {
             .is_some_and(|until| until <= self.step.before.reading())
     }
 
-    fn locks(&self, transaction: Transaction, key: &Key) -> Verdict {
+    fn locks(&self, Claim { since, transaction }: Claim, key: &Key) -> Verdict {
         let Self { step, was, is } = *self;
         demand(is.durable.time >= transaction.time, "advance its logical time")?;
         let answers = |answer: Option<Message>| {
@@ -165,7 +172,10 @@ impl Postconditions<'_> {
             }
             _ if is_spent => false,
             Conflict::Wait => true,
-            Conflict::WaitDie => Some(transaction) < holder,
+            Conflict::WaitDie => holder.is_some_and(|holder| {
+                (since, transaction)
+                    < (is.locks.get(key).map_or(holder.time, |it| it.since), holder)
+            }),
             Conflict::Die => false,
         };
         let is_queued = wanting(is).any(|it| it == (transaction, key));
