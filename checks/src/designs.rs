@@ -16,6 +16,8 @@ use holdfast_contract::settings::Design;
 use holdfast_prove::theorem::Theorem;
 use holdfast_space::any::AnyCluster;
 
+pub(crate) use crate::answer::Answer;
+use crate::answer::Evidence;
 use crate::catalog::variant::Variant;
 use crate::catalog::{Entry, entries, families};
 use crate::explore::Explorable;
@@ -54,17 +56,6 @@ impl Column {
     pub(crate) fn trials(&self) -> impl Iterator<Item = &'static Trial> {
         TRIALS.iter().filter(|it| it.properties.contains(&self.property))
     }
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Answer {
-    /// Theorems cover all trials.
-    Proved,
-    Holds,
-    /// The shortest counterexample has so many steps.
-    Fails(u16),
-    /// A search ended early, or never acknowledged the writes.
-    Undecided,
 }
 
 /// What one design guarantees.
@@ -165,7 +156,7 @@ impl Row {
         };
         let cells = COLUMNS.iter().map(|column| {
             let trials = column.trials().map(|trial| tried(trial, column.property));
-            Some(Cell::of(column, &trials.collect::<Option<Vec<_>>>()?, is_proved))
+            Some(Cell::of(column, &trials.collect::<Option<Vec<_>>>()?, is_proved, false))
         });
         Some(Self::new((group, design), cells.collect::<Option<_>>()?, find(&TRIALS[0])?))
     }
@@ -183,19 +174,28 @@ impl Row {
 }
 
 impl Cell {
-    pub(crate) fn of(column: &Column, all: &[Tried<'_>], is_proved: IsProved<'_>) -> Self {
+    /// The cell for `all` its trials. `is_limited` says that a limit applies to their faults.
+    pub(crate) fn of(
+        column: &Column,
+        all: &[Tried<'_>],
+        is_proved: IsProved<'_>,
+        is_limited: bool,
+    ) -> Self {
         let property = column.property;
         let fails = all.iter().find(|it| matches!(it.verdict, Some(Verdict::Violated { .. })));
         let deciding = fails.or(all.iter().find(|it| it.verdict.is_none())).unwrap_or(&all[0]);
         let has_theorem = |Tried { entry, .. }: &Tried<'_>| {
             entry.proved.iter().any(|(name, theorem)| *name == property && is_proved(theorem))
         };
-        let answer = match deciding.verdict {
-            Some(Verdict::Violated { steps }) => Answer::Fails(steps),
-            Some(Verdict::Holds) if all.iter().all(has_theorem) => Answer::Proved,
-            Some(Verdict::Holds) => Answer::Holds,
-            Some(Verdict::Reached | Verdict::Unreachable) | None => Answer::Undecided,
-        };
+        let answer = Answer::of(Evidence {
+            violation: match deciding.verdict {
+                Some(Verdict::Violated { steps }) => Some(steps),
+                Some(Verdict::Holds | Verdict::Reached | Verdict::Unreachable) | None => None,
+            },
+            is_exhausted: deciding.verdict == Some(Verdict::Holds),
+            has_theorem: all.iter().all(has_theorem),
+            is_limited,
+        });
         let is_live = deciding.entry.claims.iter().any(|it| it.0.kind == Kind::Liveness);
         let words = match answer {
             Answer::Proved => "proved",
@@ -205,6 +205,7 @@ impl Cell {
             Answer::Fails(_) if property == WRITABLE && deciding.is_partly_writable => "some keys",
             Answer::Fails(_) if property == DURABILITY.0 => &format!("loses: {}", deciding.cause),
             Answer::Fails(_) => "no",
+            Answer::Undecided if deciding.verdict == Some(Verdict::Holds) => "not guaranteed",
             Answer::Undecided => "not decided",
         };
         let trials = all.iter().filter_map(|it| Some((it.entry.name, it.verdict?))).collect();

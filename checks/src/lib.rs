@@ -24,6 +24,7 @@ pub mod bench;
 pub mod catalog;
 pub mod change;
 pub mod command;
+mod answer;
 mod designs;
 pub mod describe;
 mod directions;

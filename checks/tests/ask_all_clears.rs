@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use holdfast_ask::ways::violated;
 use holdfast_check::catalog::{entries, families};
 use holdfast_check::command::ask::judge::{Outcome, judge};
 use holdfast_check::explore::Storage;
@@ -14,7 +15,7 @@ use holdfast_models::cluster::{Tier, Verdict};
 use serde_json::Value;
 
 use crate::support::binary::check;
-use crate::support::sample::{some, turn};
+use crate::support::sample::{few, part, some, turn};
 
 /// The table of known counterexamples, and the command that writes it.
 const WAYS: &str = include_str!("../databases/ask/src/ways.tsv");
@@ -25,6 +26,17 @@ const ONE_OF: usize = 16;
 
 /// The number of those that a usual run tests.
 const USUALLY_JUDGED: usize = 12;
+
+/// The number of scenarios with a violation that are asked about, unless all are.
+const USUALLY_VIOLATING: usize = 40;
+
+const RESOURCES: Resources = Resources {
+    threads: 1,
+    memory: 2 << 30,
+    whole: false,
+    fail_fast: false,
+    storage: Storage::PLAIN,
+};
 
 /// The number of corrected answers that a usual run tests.
 const USUALLY_ASKED: usize = 3;
@@ -287,17 +299,10 @@ fn additions_count_twice_where_requests_are_not_recognised() {
 #[test]
 fn what_a_scenario_shows_is_not_contradicted() {
     let families = families();
-    let resources = Resources {
-        threads: 1,
-        memory: 2 << 30,
-        whole: false,
-        fail_fast: false,
-        storage: Storage::PLAIN,
-    };
     let quick = entries(&families).filter(|entry| entry.tier == Tier::Quick);
     let mut found = 0;
     for entry in some(quick.skip(turn(ONE_OF as u64)).step_by(ONE_OF), USUALLY_JUDGED) {
-        let judged = judge(&families, entry, false, Duration::from_secs(3), &resources);
+        let judged = judge(&families, entry, false, Duration::from_secs(3), &RESOURCES);
         for (property, outcome) in judged.expect("it can be asked") {
             let said = format!("{}: {property}", entry.name);
             assert_ne!(outcome, Outcome::FalseAllClear, "{said} is said to hold");
@@ -306,4 +311,48 @@ fn what_a_scenario_shows_is_not_contradicted() {
         }
     }
     assert!(found > 0, "nothing was found that the table shows");
+}
+
+/// A usual run takes a sample, and `WHOLE=1` takes every scenario.
+#[test]
+fn the_settings_of_a_violation_get_no_yes_under_its_faults() {
+    let families = families();
+    let violating = entries(&families).filter(|entry| violated(entry).next().is_some());
+    let (mut found, mut wrong) = (0, Vec::new());
+    for entry in few(violating, part(USUALLY_VIOLATING)) {
+        let judged = judge(&families, entry, false, Duration::from_secs(2), &RESOURCES);
+        for (property, outcome) in judged.expect("it can be asked") {
+            found += usize::from(outcome == Outcome::Found);
+            wrong.extend((outcome == Outcome::FalseAllClear).then_some((entry.name, property)));
+        }
+    }
+    assert!(found > 0 && wrong.is_empty(), "{found} found, and a yes for {wrong:#?}");
+}
+
+#[test]
+fn a_limit_that_applies_gives_a_no_with_its_trace_in_every_format() {
+    for settings in [
+        "--n 2 --w 2 --r 1 --anti-entropy ranges --deletion reaped-everywhere",
+        "--deletion erased",
+        "--deletion reaped-after-a-while",
+    ] {
+        let question =
+            "ask leaderless --no-advice --threads 1 --property no-acknowledged-write-is-lost";
+        let words = Vec::from_iter(question.split(' ').chain(settings.split(' ')));
+        let text = check(&words);
+        assert!(text.code == 1 && text.out.contains("  1. "), "{}", text.out);
+        let json = check(&[&words[..], &["--format", "json"]].concat());
+        assert!(
+            json.code == 1 && json.out.contains("can lose acknowledged writes"),
+            "{}",
+            json.out
+        );
+    }
+}
+
+#[test]
+fn a_limit_that_needs_other_faults_is_named_once() {
+    let asked = check(&["ask", "single-leader", "--rejoin", "trusted", "--threads", "1"]);
+    let text = asked.out.replace('\n', " ");
+    assert_eq!((asked.code, text.matches("the setting rejoin").count()), (0, 1), "{text}");
 }

@@ -358,3 +358,14 @@ mod refinement {
         assert!(withdraws.contains("changes `told` from true to false"), "{withdraws}");
     }
 }
+
+/// A whole run also maps the steps of its random runs. It agrees with `check prove` only if a
+/// scenario ties each theorem that has a mapping.
+#[test]
+fn a_scenario_ties_each_theorem_that_has_a_refinement_mapping() {
+    let told = check(&["prove"]);
+    let untied = "Not tied to the code by a refinement mapping: raft-progress, merging-recovery, \
+                  locking-recovery, quorum-recovery, quorum-progress.";
+    let words = Vec::from_iter(told.out.split_whitespace()).join(" ");
+    assert!(words.contains(untied), "{}", told.out);
+}

@@ -99,7 +99,7 @@ pub(crate) fn grown<P: Protocols>(
 }
 
 /// The limits of `world` on the situations of `question`.
-fn limits<'a, P: Protocols>(
+pub(crate) fn limits<'a, P: Protocols>(
     world: &'a World,
     question: &Question<P>,
 ) -> Result<Limits<'a>, Failure> {

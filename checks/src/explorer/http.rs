@@ -8,7 +8,8 @@ use std::sync::{Arc, Weak};
 use std::thread;
 use std::time::Duration;
 
-pub(super) use httparse::Request;
+pub(super) use holdfast_text::http::Request;
+use holdfast_text::http::{TEXT, read_head, response};
 
 /// The number of connections that may wait for their client. For another one, the oldest is closed,
 /// so that idle ones do not use up the open files.
@@ -17,9 +18,8 @@ const MOST_IDLE: usize = 128;
 /// How long a client may be silent, or leave its response unread.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// The most bytes and headers of a request.
+/// The most bytes of a request.
 const LONGEST_REQUEST: u64 = 1 << 20;
-const MOST_HEADERS: usize = 100;
 
 /// The content type and the body of a response.
 pub(super) type Content = (&'static str, String);
@@ -60,46 +60,17 @@ fn respond(waiting: Arc<Idle>, answer: &Answer<'_>) -> io::Result<()> {
     let mut stream = &*stream;
     stream.set_read_timeout(Some(PATIENCE))?;
     stream.set_write_timeout(Some(PATIENCE))?;
-    let head = read_head(stream)?;
+    let head = read_head(stream, LONGEST_REQUEST)?;
     drop(waiting);
-    let mut headers = [httparse::EMPTY_HEADER; MOST_HEADERS];
-    let mut request = Request::new(&mut headers);
-    let answered = match request.parse(&head) {
-        Ok(_) => answer(&request).map_err(|why| ("404 Not Found", why)),
-        Err(error) => Err(("400 Bad Request", error.to_string())),
-    };
-    let (status, (kind, body)) = match answered {
-        Ok(content) => ("200 OK", content),
-        Err((status, why)) => (status, ("text/plain; charset=utf-8", why)),
-    };
-    let response = format!(
-        "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {}\r\n\
-         X-Content-Type-Options: nosniff\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n{}",
-        body.len(),
-        if request.method == Some("HEAD") { "" } else { &body }
-    );
+    let response = response(&head, |request| match answer(request) {
+        Ok((kind, body)) => ("200 OK", kind, body),
+        Err(why) => ("404 Not Found", TEXT, why),
+    });
     stream.write_all(response.as_bytes())?;
     // Closing a socket with an unread body could cut the response off.
     stream.shutdown(Shutdown::Write)?;
     stream.set_read_timeout(Some(Duration::from_millis(200)))?;
     io::copy(&mut stream.take(LONGEST_REQUEST), &mut io::sink()).map(drop)
-}
-
-/// Reads until the request's headers are complete, or are known to be invalid.
-fn read_head(stream: &TcpStream) -> io::Result<Vec<u8>> {
-    let (mut head, mut stream, mut chunk) = (Vec::new(), stream.take(LONGEST_REQUEST), [0; 8_192]);
-    loop {
-        match stream.read(&mut chunk) {
-            Ok(0) => return Err(io::ErrorKind::UnexpectedEof.into()),
-            Ok(length) => head.extend_from_slice(&chunk[..length]),
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-            Err(error) => return Err(error),
-        }
-        let mut headers = [httparse::EMPTY_HEADER; MOST_HEADERS];
-        if !Request::new(&mut headers).parse(&head).is_ok_and(|it| it.is_partial()) {
-            return Ok(head);
-        }
-    }
 }
 
 #[cfg(test)]

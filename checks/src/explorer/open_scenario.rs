@@ -1,7 +1,7 @@
 //! One scenario that is open in the browser (Stateright's Explorer), together with the searches
 //! that run for it.
 
-use std::io::{self, Read, Write};
+use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, Once, OnceLock, PoisonError};
 use std::thread;
@@ -121,16 +121,9 @@ impl OpenScenario {
         let failed = |error: io::Error| format!("Stateright's Explorer: {error}");
         let address =
             self.explorer.get_or_init(|| self.start_explorer().map_err(failed)).clone()?;
-        let mut stream = TcpStream::connect(address).map_err(failed)?;
-        let mut answer = String::new();
-        write!(stream, "GET {place} HTTP/1.0\r\n\r\n").map_err(failed)?;
-        stream.read_to_string(&mut answer).map_err(failed)?;
-        let (head, body) = answer.split_once("\r\n\r\n").unwrap_or_default();
-        if head.split(' ').nth(1) == Some("200") {
-            Ok(body.to_owned())
-        } else {
-            Err(body.to_owned())
-        }
+        let stream = TcpStream::connect(address).map_err(failed)?;
+        let (code, body) = holdfast_text::http::get(stream, place).map_err(failed)?;
+        if code == 200 { Ok(body) } else { Err(body) }
     }
 
     fn start_explorer(&self) -> io::Result<SocketAddr> {

@@ -1,10 +1,12 @@
 //! A small read-only HTTP server for the admin pages.
 
 use std::collections::VecDeque;
-use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
+use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant, SystemTime};
+
+use holdfast_text::http::{Page, TEXT, read_head, response};
 
 use super::{Board, metrics};
 use crate::access::needs_certificate;
@@ -123,49 +125,26 @@ fn answer(
 ) -> io::Result<()> {
     let timed = Timed { stream, until: Instant::now() + PATIENCE };
     let mut stream = Stream::accept(timed, certificates)?;
-    let mut lines = BufReader::new(Read::by_ref(&mut stream).take(LONGEST_REQUEST)).lines();
-    let asked = lines.next().transpose()?.unwrap_or_default();
-    // Reads the rest of the request: closing a socket with unread bytes could cut the answer off.
-    for line in lines {
-        if line?.is_empty() {
-            break;
+    let head = read_head(&mut stream, LONGEST_REQUEST)?;
+    let response = response(&head, |request| {
+        // Pages have no queries.
+        let path = request.path.and_then(|it| it.split('?').next()).unwrap_or_default();
+        let is_open = !needs_certificate(path) || stream.is_identified();
+        if !matches!(request.method, Some("GET" | "HEAD")) {
+            ("405 Method Not Allowed", TEXT, "only GET and HEAD\n".to_owned())
+        } else if !is_open && certificates.is_some_and(Certificates::name_clients) {
+            ("403 Forbidden", TEXT, "this page needs a client certificate\n".to_owned())
+        } else {
+            page(path, board, submitter, certificates.and_then(Certificates::expiry))
         }
-    }
-    let mut words = asked.split(' ');
-    let method = words.next().unwrap_or_default();
-    let (status, kind, body) = match (method, words.next()) {
-        ("GET" | "HEAD", Some(target)) => {
-            // Pages have no queries.
-            let path = target.split('?').next().unwrap_or_default();
-            let is_open = !needs_certificate(path) || stream.is_identified();
-            if !is_open && certificates.is_some_and(Certificates::name_clients) {
-                ("403 Forbidden", TEXT, "this page needs a client certificate\n".to_owned())
-            } else {
-                page(path, board, submitter, certificates.and_then(Certificates::expiry))
-            }
-        }
-        _ => ("405 Method Not Allowed", TEXT, "only GET and HEAD\n".to_owned()),
-    };
-    let length = body.len();
-    let head = format!(
-        "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {length}\r\n\
-         Connection: close\r\n\r\n"
-    );
-    let body = if method == "HEAD" { "" } else { &body };
-    stream.write_all([head.as_bytes(), body.as_bytes()].concat().as_slice())?;
+    });
+    stream.write_all(response.as_bytes())?;
     stream.flush()?;
     stream.finish();
     Ok(())
 }
 
-const TEXT: &str = "text/plain; charset=utf-8";
-
-fn page(
-    path: &str,
-    board: &Board,
-    submitter: &Submitter,
-    expiry: Option<SystemTime>,
-) -> (&'static str, &'static str, String) {
+fn page(path: &str, board: &Board, submitter: &Submitter, expiry: Option<SystemTime>) -> Page {
     match path {
         "/metrics" => {
             board.refresh(submitter);
@@ -194,7 +173,7 @@ fn page(
     }
 }
 
-fn told(complaint: Option<&'static str>) -> (&'static str, &'static str, String) {
+fn told(complaint: Option<&'static str>) -> Page {
     match complaint {
         None => ("200 OK", TEXT, "ok\n".to_owned()),
         Some(complaint) => ("503 Service Unavailable", TEXT, format!("{complaint}\n")),

@@ -1,9 +1,9 @@
 //! Keeps the pipelined updates of each connection in order, although they are in flight together.
 //!
-//! Each update names its *predecessor*: the latest earlier one that has no answer yet. The replica's
-//! node holds an update back until it has accepted that predecessor. So neither a lost datagram nor
-//! a new leader can reorder them. An update starts only once its predecessor has a client id, which
-//! may take a while if that is long.
+//! Each update names its *predecessor*: the latest earlier one that has no answer yet. The
+//! replica's node holds an update back until it has accepted that predecessor. So neither a lost
+//! datagram nor a new leader can reorder them. An update starts only once its predecessor has a
+//! client id, which may take a while if that is long.
 
 use std::collections::BTreeMap;
 

@@ -3,6 +3,7 @@
 
 mod abbreviate;
 mod html;
+pub mod http;
 mod pipe;
 mod style;
 mod terminal;

@@ -109,7 +109,8 @@ impl<'a> Search<'a> {
             let written = vec!["keep all safeguards, by leaving out --without".to_owned()];
             return Some(Cure { written, ..Cure::default() });
         }
-        let neighbours: Vec<_> = configuration.neighbours();
+        let mut neighbours: Vec<_> = configuration.neighbours();
+        neighbours.retain(|(_, it)| it.withheld().iter().all(|it| it.property != self.property));
         let settings: &[&str] =
             if Guarantee::called(self.property).is_some() { &OF_READS } else { &OF_UPDATES };
         settings.iter().find_map(|setting| {

@@ -7,7 +7,7 @@
 
 use holdfast_cluster::{Environment, Verdict};
 
-use super::ways::ways_of;
+use super::ways::{violated, ways_of};
 use holdfast_family::ask::Workload;
 use holdfast_family::catalog::{Configuration, Entry, Family};
 use holdfast_family::error::Failure;
@@ -32,6 +32,22 @@ pub fn broken(family: &Family, configuration: &Configuration) -> Vec<&'static st
     let claims = scenarios(family, configuration).flat_map(|entry| &entry.claims);
     let violated = claims.filter(|(_, verdict)| matches!(verdict, Verdict::Violated { .. }));
     violated.map(|(statement, _)| statement.name).collect()
+}
+
+/// The properties that a scenario violates with the same safeguards, settings and faults as
+/// `configuration`, each with that scenario. Only its sizes may differ.
+pub(crate) fn violations(
+    family: &Family,
+    configuration: &Configuration,
+) -> Vec<(&'static str, &'static str)> {
+    let chosen = configuration.settings();
+    let is_alike = |entry: &&Entry| {
+        let sizes = sizes(entry, configuration);
+        entry.settings.iter().all(|it| chosen.contains(it) || sizes.contains(it))
+            && configuration.allows(entry.environment, entry.clients)
+    };
+    let alike = scenarios(family, configuration).filter(is_alike);
+    alike.flat_map(|it| violated(it).map(|(at, _)| (it.claims[at].0.name, it.name))).collect()
 }
 
 /// The sizes in `entry` that `configuration` leaves open.

@@ -17,7 +17,9 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use holdfast_cluster::designs::DESIGNS;
-use holdfast_cluster::{Address, Client, Environment, FaultBudget, NetworkKind, Subject, Verdict};
+use holdfast_cluster::{
+    Address, Client, Environment, FaultBudget, NetworkKind, Subject, Verdict, preparation,
+};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
 
@@ -57,8 +59,9 @@ static TRACES: LazyLock<BTreeMap<(&str, &str), Vec<usize>>> = LazyLock::new(|| {
 /// states depends on the configuration.
 pub fn ways(family: &Family, properties: &[&'static str]) -> Vec<Way> {
     // The table of designs only repeats violations that other scenarios show. The counterexamples
-    // of limits do so too, or need clients that misbehave, for example by mixing data types.
+    // of limits are tried where their limits apply. Most preparations suit one configuration.
     let entries = family.entries().filter(|entry| ![DESIGNS, "Limits"].contains(&entry.section));
+    let entries = entries.filter(|entry| preparation(entry.clients).is_empty());
     let mut found: Vec<_> = entries.flat_map(|entry| steps_of(entry, properties)).collect();
     found.sort_by_key(|(steps, _)| *steps);
     let ways: Vec<_> = found.into_iter().map(|(_, way)| way).collect();

@@ -9,8 +9,8 @@ pub enum Clock {
     None,
     /// Dates, in nanoseconds since 1970, with a time zone or without.
     Dates {
-        /// Whether the dates name their time zone.
-        zoned: bool,
+        /// How all the dates name their time zone.
+        zone: Zone,
     },
     /// Plain numbers, stored in fixed-point form.
     Numbers {
@@ -21,6 +21,18 @@ pub enum Clock {
         /// Whether the numbers count from 1970.
         is_wall: bool,
     },
+}
+
+/// How a date names its time zone. Two dates can be compared only if this is equal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Zone {
+    /// It names none.
+    Unnamed,
+    /// It has an offset from UTC.
+    Offset,
+    /// It has these letters, padded with zeros. They give no offset: CST is in America and in
+    /// China.
+    Abbreviated([u8; 5]),
 }
 
 impl Clock {

@@ -19,6 +19,9 @@ use crate::judgement::{Judgement, Question, Verdict};
 use crate::value::Value;
 use crate::{formats, judge, report};
 
+/// The word for an initial value that the first read shows.
+const ANY: &str = "any";
+
 /// Judge recorded histories: which guarantees a running store kept, and which it broke
 ///
 /// Exit codes: 0 kept, 1 broken, 2 a file that cannot be used, 3 undecided.
@@ -57,7 +60,8 @@ pub struct Judge {
     #[arg(long, value_name = "YES|NO")]
     keys: Option<YesNo>,
 
-    /// The value before the first write
+    /// The value before the first write, or the total of a bank. With `any`, each key may begin
+    /// with any value [default: nil, or 0 for a counter]
     #[arg(long, value_name = "VALUE")]
     initial: Option<String>,
 
@@ -184,7 +188,8 @@ impl Judge {
             guarantee: self.guarantee,
             data: self.data,
             keys: self.keys.map(|keys| keys == YesNo::Yes),
-            initial: self.initial.as_deref().map(value),
+            initial: self.initial.as_deref().filter(|it| *it != ANY).map(value),
+            begins_with_any: self.initial.as_deref() == Some(ANY),
             time: Some(self.time),
             memory: Some(self.memory.saturating_sub(history.operations.len() * OPERATION)),
         };

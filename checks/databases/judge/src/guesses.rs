@@ -43,7 +43,7 @@ pub(crate) fn weigh(
 }
 
 /// Whether `answer` is decided, and `other` has a different verdict on its guarantee.
-fn differs(answer: &Answer, other: &Judgement) -> bool {
+pub(crate) fn differs(answer: &Answer, other: &Judgement) -> bool {
     let same = other.answers.iter().find(|it| it.guarantee == answer.guarantee);
     !matches!(answer.verdict, Verdict::Undecided(_))
         && same.is_none_or(|it| discriminant(&it.verdict) != discriminant(&answer.verdict))

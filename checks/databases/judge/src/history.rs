@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use rustc_hash::FxHashMap;
 
-pub use crate::clock::Clock;
+pub use crate::clock::{Clock, Zone};
 use crate::value::Value;
 
 /// The outcome of an operation, as far as its client knows.
@@ -162,7 +162,7 @@ pub struct History {
     pub has_time: bool,
     /// Whether the order of each client's operations is known.
     pub has_sessions: bool,
-    /// Whether a failed compare-and-set always found another value.
+    /// Whether a compare-and-set that fails without an error has found another value.
     pub failed_swaps_observe: bool,
     /// The assumptions that the parser made, as sentences for the report.
     pub notes: Vec<String>,

@@ -19,6 +19,8 @@ pub struct Question {
     pub keys: Option<bool>,
     /// The value before the first write.
     pub initial: Option<Value>,
+    /// Whether each key may begin with any value, so that a first read shows it.
+    pub begins_with_any: bool,
     /// The time after which a search ends as undecided. `None` means no limit.
     pub time: Option<Duration>,
     /// The memory limit in bytes.

@@ -25,7 +25,7 @@ pub(crate) const KAFKA: Product = Product {
         controller: "controller",
         update: "message",
     },
-    file: ("server.properties", Format::Assignments),
+    file: ("server.properties", Format::Properties),
     // As in the manual of Kafka 4.1.
     settings: &[
         setting("acks", "acks={}", "all", &["0", "1", "all"], "Which replicas a producer waits for")

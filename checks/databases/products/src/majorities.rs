@@ -111,7 +111,7 @@ pub(crate) const ZOOKEEPER: Product = Product {
     aliases: &["zk"],
     title: "ZooKeeper",
     words: Words { name: "ZooKeeper", follower: "server", ..ETCD.words },
-    file: ("zoo.cfg", Format::Assignments),
+    file: ("zoo.cfg", Format::Properties),
     settings: &[
         fact("sessions-move", "true", SWITCH, "Whether a session may go on at another server"),
         setting(
@@ -285,7 +285,7 @@ pub(crate) const TIKV: Product = Product {
     aliases: &["tidb"],
     title: "TiKV and TiDB",
     words: Words { name: "TiKV", follower: "follower", ..ETCD.words },
-    file: ("tikv.toml", Format::Assignments),
+    file: ("tikv.toml", Format::Toml),
     // As in the manual of TiDB 8.5, "Follower Read".
     settings: &[
         setting(

@@ -91,8 +91,9 @@ impl Answer<'_> {
     pub fn status(&self) -> Status {
         match self.judged.finding {
             Finding::Decided(Verdict::Violated { .. } | Verdict::Unreachable) => Status::Differs,
-            Finding::Decided(Verdict::Holds) if self.is_open => Status::Truncated,
-            Finding::Decided(Verdict::Holds) if self.is_vacuous() => Status::Differs,
+            Finding::Decided(Verdict::Holds) if self.is_open || self.is_vacuous() => {
+                Status::Truncated
+            }
             Finding::Decided(Verdict::Holds | Verdict::Reached) | Finding::ReachedIn(_) => {
                 Status::Fine
             }

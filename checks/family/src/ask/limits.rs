@@ -1,6 +1,8 @@
 //! Applies the user's limits on clients and faults to the handwritten scenarios.
 
-use holdfast_cluster::{Ask, Client, Environment, FaultBudget, Links, NetworkKind};
+use holdfast_cluster::script::{client, delete, write_anywhere};
+use holdfast_cluster::{Ask, Client, Conditions, Environment, FaultBudget, Links, NetworkKind};
+use holdfast_contract::settings::limits::Faults;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::world::{Data, USUAL_SKEW, World};
@@ -63,12 +65,35 @@ impl Limits<'_> {
         }
     }
 
-    /// Whether the flags allow clients with these scripts.
+    /// The faults of the flags, as a protocol's limits see them in a cluster of these `members`.
+    /// Replicas restart and clients delete keys, unless a flag rules that out.
+    pub(crate) fn asked(&self, members: ReplicaSet) -> Faults {
+        const CLIENTS: &[Client] = &[client(&[write_anywhere("x", "1"), delete("x", 0)])];
+        let usual =
+            self.faults(FaultBudget { crashes: 1, unclean_crashes: 1, ..FaultBudget::NONE });
+        let faults = self.said.faults.or(usual);
+        let network = self.world.network.unwrap_or(NetworkKind::Fifo);
+        let clients = if self.world.data == Data::Register { CLIENTS } else { &[] };
+        Conditions::of(Environment { faults, network, ..self.said }, clients).for_limits(members)
+    }
+
+    /// Whether the flags allow all faults of a scenario, those of its preparation included.
+    pub(crate) fn cover(&self, environment: Environment, clients: &'static [Client]) -> bool {
+        let (under, said) = (Conditions::of(environment, clients), Conditions::of(self.said, &[]));
+        let within = self.within(under.environment);
+        within.faults == under.faults()
+            && within.clock_skew == environment.clock_skew
+            && under.lost() <= said.lost()
+    }
+
+    /// Whether the flags allow clients with these scripts, and any configuration can run them.
     pub(crate) fn allow(&self, clients: &[Client]) -> bool {
         // A preparation works only for the configuration that it was written for.
-        if !holdfast_cluster::preparation(clients).is_empty() {
-            return false;
-        }
+        holdfast_cluster::preparation(clients).is_empty() && self.allow_requests(clients)
+    }
+
+    /// Whether the flags allow the requests of these clients.
+    pub(crate) fn allow_requests(&self, clients: &[Client]) -> bool {
         let count = |is_wanted: fn(&Client) -> bool| {
             clients.iter().filter(|client| is_wanted(client)).count()
         };

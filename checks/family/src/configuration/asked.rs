@@ -9,6 +9,7 @@ use holdfast_cluster::designs::{FRESH, TRIALS, Trial, WRITABLE};
 use holdfast_cluster::{Client, Environment, Symmetry, interned};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings;
+use holdfast_contract::vocabulary::ReplicaSet;
 
 use super::occasion::{Occasion, entry, trials};
 use super::{Choice, Configuration};
@@ -21,7 +22,7 @@ use crate::family::{Protocols, Setting};
 use crate::promised::{Promised, promised_if_checked};
 use crate::proved::{Proved, of_question};
 use crate::recorded::recorded;
-use crate::situations::{Way, grown, mixtures, situations, tried};
+use crate::situations::{Way, grown, limits, mixtures, situations, tried};
 use crate::source::Source;
 
 /// The operations on a configuration, independent of its protocol's type.
@@ -42,6 +43,8 @@ pub(super) trait Asked: Any + fmt::Debug + Send + Sync {
     fn enough_replicas(&self) -> Option<u8>;
     fn proved(&self) -> Vec<Proved>;
     fn gives_up(&self) -> Vec<settings::GivenUp>;
+    fn withheld(&self) -> Vec<settings::GivenUp>;
+    fn allows(&self, environment: Environment, clients: &'static [Client]) -> bool;
     fn unchecked(&self) -> Option<settings::checked::Unchecked>;
     fn promised(
         &self,
@@ -147,6 +150,17 @@ impl<P: Protocols> Asked for Of<P> {
 
     fn gives_up(&self) -> Vec<settings::GivenUp> {
         P::deployment().map(|it| (it.gives_up)(&self.question.protocol)).unwrap_or_default()
+    }
+
+    fn withheld(&self) -> Vec<settings::GivenUp> {
+        let both = P::deployment().zip(limits(&self.world, &self.question).ok());
+        let Question { protocol, members, replicas, .. } = &self.question;
+        let members = if members.is_empty() { ReplicaSet::first(*replicas) } else { *members };
+        both.map(|(it, limits)| (it.withheld)(protocol, &limits.asked(members))).unwrap_or_default()
+    }
+
+    fn allows(&self, environment: Environment, clients: &'static [Client]) -> bool {
+        limits(&self.world, &self.question).is_ok_and(|it| it.cover(environment, clients))
     }
 
     fn unchecked(&self) -> Option<settings::checked::Unchecked> {

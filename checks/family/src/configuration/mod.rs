@@ -168,6 +168,18 @@ impl Configuration {
         self.0.gives_up()
     }
 
+    /// The guarantees that the protocol's limits withhold under the faults of the flags.
+    #[must_use]
+    pub fn withheld(&self) -> Vec<GivenUp> {
+        self.0.withheld()
+    }
+
+    /// Whether the flags allow all faults of a scenario, those of its preparation included.
+    #[must_use]
+    pub fn allows(&self, environment: Environment, clients: &'static [Client]) -> bool {
+        self.0.allows(environment, clients)
+    }
+
     /// How it differs from the checked designs of its protocol, unless it is one.
     #[must_use]
     pub fn unchecked(&self) -> Option<Unchecked> {

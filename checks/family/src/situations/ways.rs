@@ -11,14 +11,17 @@
 
 use holdfast_cluster::Ask;
 use holdfast_cluster::invariants::CONVERGENCE;
-use holdfast_cluster::{Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry};
+use holdfast_cluster::{
+    Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry, preparation,
+};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{Request, RequestId, Terms, Token};
 
 use super::{adapted, changes_members, limits};
-use crate::ask::limits::among;
+use crate::ask::limits::{Limits, among};
 use crate::ask::{Promises, Question, Workload, World, modifies};
 use crate::error::Failure;
+use crate::explore::AnyCluster;
 use crate::family::Protocols;
 use crate::order::sort_few;
 
@@ -90,7 +93,10 @@ pub(crate) fn tried<P: Protocols>(
         let is_refused = property.is_shared_invariant()
             && !world.is_given("data")
             && clients.iter().flat_map(super::asks).any(|ask| !is_supported(ask));
-        if !limits.allow(&clients) || is_refused {
+        if !limits.allow_requests(&clients)
+            || is_refused
+            || !can_prepare(way, environment, &limits, question)
+        {
             continue;
         }
         if property.is_shared_invariant() && property.name == CONVERGENCE.0 {
@@ -113,6 +119,21 @@ pub(crate) fn tried<P: Protocols>(
         found[place].learn(way.scenario, property);
     }
     Ok(found.into_iter().map(|tried| tried.workload(question)).collect())
+}
+
+/// Whether `way` has no preparation, or one that `question` completes with the faults of its flags.
+fn can_prepare<P: Protocols>(
+    way: &Way,
+    environment: Environment,
+    limits: &Limits<'_>,
+    question: &Question<P>,
+) -> bool {
+    let mut scenarios = P::sections().iter().flat_map(|section| section.scenarios);
+    preparation(way.clients).is_empty()
+        // Stages name replicas by their numbers.
+        || scenarios.any(|it| it.name == way.scenario && it.protocol.replicas() == question.protocol.replicas())
+            && limits.cover(environment, way.clients)
+            && AnyCluster(question.cluster(environment, way.clients).erased()).prepared_state().is_some()
 }
 
 /// All properties of a protocol, with the guarantees of clients.

@@ -14,10 +14,12 @@ use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::limits::DURABILITY;
 
 use super::Limits;
+use super::question::{Question, is_yes};
 use crate::ask::{Workload, is_within, modifies};
 use crate::catalog::{Configuration, Entry, Family, family, select};
 use crate::error::Failure;
 use crate::explore::{SearchOptions, Sought, Supervisor, interrupt};
+use crate::family::Setting;
 use crate::report::{Tone, styled};
 use crate::schedule::Resources;
 use crate::spelling::listed;
@@ -61,7 +63,7 @@ pub(super) fn command() -> Command {
 pub enum Outcome {
     /// A violation, as in the scenario.
     Found,
-    /// Undecided, not tested, or answered with the limit that gives it up.
+    /// Undecided, or not tested.
     Open,
     /// Holds, because `check ask` judges liveness after the faults have ended, while the scenario's
     /// faults last: messages are not resent, or a link stays cut.
@@ -151,9 +153,17 @@ pub fn judge(
     let conditions = Conditions::of(entry.environment, entry.clients);
     let configuration = with_preparation(configuration, entry, &conditions)?;
     let names: Vec<_> = claims.iter().map(|(name, _)| *name).collect();
-    let except = without_itself.then_some(entry.name);
-    let mut decision = Decision::except(family, &configuration, &names, except)?;
-    decision.run(time, resources);
+    let decide = |properties: &[&'static str]| {
+        if without_itself {
+            let mut decision =
+                Decision::except(family, &configuration, properties, Some(entry.name))?;
+            decision.run(time, resources);
+            return Ok(decision.citing(family, &configuration));
+        }
+        let question = Question::usual(family, properties, time, resources);
+        question.decide(&configuration).map(|(decision, _)| decision)
+    };
+    let decision = decide(&names)?;
     // The answer says that it is not about updates that read first. Only additions can take effect
     // twice.
     let reads_first = configuration.modifies_in_steps() && modifies(entry.clients);
@@ -161,8 +171,6 @@ pub fn judge(
         let is_guarantee = Guarantee::called(name).is_some_and(|one| one != Guarantee::ExactlyOnce);
         reads_first && (is_guarantee || name == DURABILITY)
     };
-    // Where a setting gives a guarantee up, the answer says so, and names the counterexample.
-    let is_qualified = |name: &str| configuration.gives_up().iter().any(|it| it.property == name);
     let outcome = |(name, is_violated)| {
         let is_part = |world: &Workload| {
             // Requests that a world lacks may be those that mend the end: reads repair replicas.
@@ -173,8 +181,7 @@ pub fn judge(
         };
         let outcome = match (is_violated, decision.violated_in(name)) {
             (true, Some(_)) => Outcome::Found,
-            (true, None) if !decision.holds(name) || is_excluded(name) => Outcome::Open,
-            (true, None) if is_qualified(name) => Outcome::Open,
+            (true, None) if !is_yes(&decision, name) || is_excluded(name) => Outcome::Open,
             (true, None) if !is_over(entry, name) => Outcome::NotRepeated,
             (true, None) => Outcome::FalseAllClear,
             (false, Some(world)) if is_part(world) => Outcome::FalseAlarm,
@@ -184,11 +191,10 @@ pub fn judge(
     };
     let mut outcomes = Vec::from_iter(claims.into_iter().map(outcome));
     for name in violated_invariants(entry, time, resources) {
-        let mut decision = Decision::except(family, &configuration, &[name], except)?;
-        decision.run(time, resources);
+        let decision = decide(&[name])?;
         outcomes.push((
             name,
-            match (decision.is_violated(name), decision.holds(name)) {
+            match (decision.is_violated(name), is_yes(&decision, name)) {
                 (true, _) => Outcome::Found,
                 (false, true) if !is_excluded(name) => Outcome::FalseAllClear,
                 (false, _) => Outcome::Open,
@@ -259,9 +265,8 @@ fn is_about_the_end(entry: &Entry, name: &str) -> bool {
     })
 }
 
-/// The configuration of `entry`, with the faults that its operator knows. `None` if a setting has
-/// no name.
-pub(in super::super) fn configuration(family: &Family, entry: &Entry) -> Option<Configuration> {
+/// The settings of `entry`, and the faults that its operator knows.
+pub(super) fn flags_of(entry: &Entry) -> Vec<Setting> {
     let Environment { faults, clock_skew, jump_ticks, unnoticed, down, .. } = entry.environment;
     let known = [
         ("amnesias", u64::from(faults.amnesias)),
@@ -287,7 +292,12 @@ pub(in super::super) fn configuration(family: &Family, entry: &Entry) -> Option<
         said.push(("down", listed(down)));
     }
     let settings = entry.settings.iter().map(|setting| (setting.flag, setting.value.clone()));
-    said.extend(settings);
+    said.into_iter().chain(settings).map(|(flag, value)| Setting { flag, value }).collect()
+}
+
+/// The configuration with the [flags of](flags_of) `entry`. `None` if a setting has no name.
+pub(in super::super) fn configuration(family: &Family, entry: &Entry) -> Option<Configuration> {
+    let said = Vec::from_iter(flags_of(entry).into_iter().map(|it| (it.flag, it.value)));
     let has_tokens = entry.clients.iter().all(|client| client.session == Session::WithToken);
     let with_tokens = said.iter().cloned().chain([("tokens", "true".to_owned())]);
     // Only some families have clients with tokens.

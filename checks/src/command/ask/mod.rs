@@ -18,6 +18,7 @@ mod placeholders;
 mod print;
 pub mod product;
 mod promise;
+mod question;
 mod remarks;
 mod said;
 mod turns;
@@ -43,6 +44,7 @@ use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::family::Setting;
 use crate::filter::search;
+use crate::schedule::Resources;
 use crate::verdict::Status;
 use basis::Basis;
 use holdfast_ask::advice::Search;
@@ -51,6 +53,7 @@ use holdfast_contract::settings::limits;
 use model::Model;
 use options::{JUDGED, Options, with_limits};
 use print::{FindCure, FindDeciding, Unknown};
+use question::{Question, is_yes};
 use scopes::Scope;
 use weakest::{Weakest, weakest};
 
@@ -62,6 +65,10 @@ const USUAL_TIME: Duration = Duration::from_mins(1);
 
 /// The caveat on a *yes* with `--only-small`.
 const ONLY_SMALL: &str = "With --only-small, no known way to break a guarantee was tried. Without that flag, the answer may be no.";
+
+/// The note on an answer whose first search was too short.
+const ENLARGED: &str =
+    "This was explored with more --ticks, because with fewer no request completes.";
 
 /// Time limit for finding what to change, and the same where only the smallest worlds are asked
 /// about.
@@ -247,51 +254,25 @@ impl Ask {
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let mut asked = self.asked(family, configuration, words.product.is_some())?;
-        asked.extend(self.confirms_writes(family, words, &asked).then_some(DURABILITY));
-        let is_about_everything = self.options.is_about_everything();
-        let mut judged = if is_about_everything { properties(family) } else { asked.clone() };
-        // No promise about a product's reads is kept if writes are lost.
-        let kept = Promise::Kept.property(family.name);
-        let is_about_reads = asked.iter().any(|name| Guarantee::called(name).is_some());
-        if words.product.is_some() && is_about_reads && !judged.contains(&kept) {
-            judged.push(kept);
-        }
-        let mut decision = if self.options.only_small {
-            let invariants = Vec::from_iter(
-                family.invariants.iter().map(|it| it.name).filter(|it| judged.contains(it)),
-            );
-            Decision::of(
-                [configuration.small_worlds()?.explored, configuration.own_worlds(&invariants)?]
-                    .concat(),
-                &judged,
-            )
-        } else if is_about_everything {
-            Decision::except(family, configuration, &judged, None)?.knowing(configuration)
-        } else {
-            Decision::about(family, configuration, &judged)?
-        };
-        if self.options.whole_row {
-            decision = decision.with_row(configuration)?;
-        }
-        let is_usual = self.options.properties.is_empty() && !is_about_everything;
-        if let Some(kept) = asked.first().filter(|_| is_usual) {
-            decision = decision.first(kept);
-        }
-        let resources = self.limits.of_a_question();
-        decision = decision.cross_checked(family, configuration, &resources)?;
-        let begun = Instant::now();
-        decision.run(self.limits.time.unwrap_or(USUAL_TIME), &resources);
+        let is_confirmed = self.confirms_writes((family, configuration), words, &asked);
+        asked.extend(is_confirmed.then_some(DURABILITY));
+        let (resources, begun) = (self.limits.of_a_question(), Instant::now());
+        let (decision, larger) = self.decide((family, configuration), words, &asked, &resources)?;
         let idle = match words.product {
             Some(_) => Vec::new(),
             None => self.idle(family, configuration, (&decision, &asked)),
         };
         let is_kept_guarantee = |name: &&str| {
             (Guarantee::called(name).is_some() || *name == limits::DURABILITY)
-                && decision.holds(name)
+                && is_yes(&decision, name)
         };
         let is_limited = configuration.modifies_in_steps() && asked.iter().any(is_kept_guarantee);
         let is_narrow = self.options.only_small && asked.iter().any(|name| decision.holds(name));
-        let limits = [is_narrow.then_some(ONLY_SMALL), is_limited.then_some(IN_STEPS)];
+        let limits = [
+            is_narrow.then_some(ONLY_SMALL),
+            is_limited.then_some(IN_STEPS),
+            larger.map(|_| ENLARGED),
+        ];
         let limits = limits.into_iter().flatten().map(str::to_owned);
         let limits = decision.contradicted().map(contradiction).into_iter().chain(limits);
         let notes = &Vec::from_iter(limits.chain(notes.iter().cloned()));
@@ -314,15 +295,54 @@ impl Ask {
         report.write(out)
     }
 
+    /// Runs the searches for the `asked` properties, and for the others that the output lists.
+    fn decide(
+        &self,
+        (family, configuration): (&Family, &Configuration),
+        words: &Words,
+        asked: &[&'static str],
+        resources: &Resources,
+    ) -> Result<(Decision, Option<Configuration>), Failure> {
+        let mut judged = asked.to_vec();
+        // No promise about a product's reads is kept if writes are lost.
+        let kept = Promise::Kept.property(family.name);
+        let is_about_reads = asked.iter().any(|name| Guarantee::called(name).is_some());
+        if words.product.is_some() && is_about_reads && !judged.contains(&kept) {
+            judged.push(kept);
+        }
+        let mut others = properties(family);
+        others.retain(|it| self.options.is_about_everything() && !judged.contains(it));
+        let time = self.limits.time.unwrap_or(USUAL_TIME);
+        let question = Question {
+            others: &others,
+            first: asked.first().copied().filter(|_| self.options.properties.is_empty()),
+            only_small: self.options.only_small,
+            whole_row: self.options.whole_row,
+            has_limits: words.product.is_none(),
+            ..Question::usual(family, &judged, time, resources)
+        };
+        question.decide(configuration)
+    }
+
     /// Whether the invariant has to confirm what the protocol's lemma says about lost writes. A
     /// product's own settings and faults were chosen to suit its lemma, but added flags may not.
-    fn confirms_writes(&self, family: &Family, words: &Words, asked: &[&str]) -> bool {
+    fn confirms_writes(
+        &self,
+        (family, configuration): (&Family, &Configuration),
+        words: &Words,
+        asked: &[&str],
+    ) -> bool {
         let is_needed = match words.product {
             Some(_) => {
                 asked.contains(&Promise::Kept.property(family.name))
                     && !product::more(&self.flags).is_empty()
             }
-            None => self.options.properties.is_empty(),
+            None => {
+                let is_limited =
+                    || configuration.withheld().iter().any(|it| it.property == DURABILITY);
+                self.options.properties.is_empty()
+                    || asked.iter().any(|it| promise::is_about_lost_writes(it)) && is_limited()
+            }
         };
         is_needed && !family.invariants.is_empty() && !asked.contains(&DURABILITY)
     }
@@ -338,7 +358,7 @@ impl Ask {
         // An invariant also depends on the calm period, which adds no states to compare.
         let is_explored =
             asked.iter().any(|it| Invariant::named(it).is_none() && decision.theorem(it).is_none());
-        let is_kept = asked.iter().all(|name| decision.holds(name));
+        let is_kept = asked.iter().all(|name| is_yes(decision, name));
         let mut idle = Vec::new();
         if is_kept && is_explored && !self.options.only_small && !interrupt::is_raised() {
             idle = idle::told(family, configuration, decision, self.limits.of_a_question().memory);

@@ -82,6 +82,9 @@ even if you paste it beside your files. If `synchronous_standby_names` is empty 
 
 **A fact that contradicts a file, manifest or report is refused,** for example `--members 3` together with an `rs.conf()` with one member.
 
+**A file is read as its server reads it.** A flag or a pasted line may spell a setting in any way, but a file may not. For example, Kafka skips \
+`min.in.sync.replicas`, and MySQL takes `yes` for `OFF`. Such a near miss is not understood, and the answer gives its line and the right spelling.
+
 **Nothing is ignored silently.** The answer names each setting that it does not understand, and each included file or part of a manifest that it \
 has skipped. Such settings and files prevent a *yes* until you accept them by name, for example with `--accept-unknown=compose.yml,env_file`. Without names, the flag \
 accepts all unknown settings and a release that the model does not cover, but nothing that was skipped. An unknown line also withholds a *no* if it \

@@ -285,7 +285,11 @@ impl Said {
                 Statement::Release(release) => found.push(format!("release {release}")),
                 Statement::Harmless => harmless += 1,
                 Statement::Scope(scope) => others += usize::from(!scope.is_empty()),
-                Statement::Include { .. } | Statement::DataDirectory(_) => others += 1,
+                Statement::Include { .. }
+                | Statement::DataDirectory(_)
+                | Statement::NearMiss(..) => {
+                    others += 1;
+                }
                 _ => {}
             }
         }
@@ -396,6 +400,9 @@ impl Said {
                 Statement::DataDirectory(folder) => self.data_directory = Some(folder.into()),
                 Statement::NotUnderstood(line, name) => {
                     self.not_understood.push(placed(name, place(line)));
+                }
+                Statement::NearMiss(line, why) => {
+                    self.read.push(place(line).map_or(why.clone(), |it| format!("{it}: {why}")));
                 }
                 other => self.not_understood.push(format!("{other:?}")),
             }

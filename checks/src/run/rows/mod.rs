@@ -116,12 +116,10 @@ pub(crate) fn search(
             all.push((outcome, WORKLOADS));
         }
     }
-    let mut cell = Cell::of(column, &tried, &|_| false);
     let is_given_up = variant.configuration.gives_up().iter().any(|it| it.property == property);
-    if cell.answer == Answer::Holds && is_given_up {
-        if variant.newly_gives_up(property) {
-            (cell.answer, cell.words) = (Answer::Undecided, "not guaranteed".to_owned());
-        }
+    let is_limited = is_given_up && variant.newly_gives_up(property);
+    let mut cell = Cell::of(column, &tried, &|_| false, is_limited);
+    if is_given_up && tried.iter().all(|it| it.verdict == Some(Verdict::Holds)) {
         cell.words.push('†');
     }
     (cell, all.into_iter().map(|(outcome, _)| outcome).collect())

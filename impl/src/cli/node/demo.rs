@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 use std::fs::{File, TryLockError};
-use std::io::{Read, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -299,15 +298,12 @@ fn await_health(
 }
 
 fn is_well(address: SocketAddr, is_encrypted: bool) -> std::io::Result<bool> {
-    let mut stream = TcpStream::connect_timeout(&address, Duration::from_secs(1))?;
+    let stream = TcpStream::connect_timeout(&address, Duration::from_secs(1))?;
     if is_encrypted {
         return Ok(true);
     }
     stream.set_read_timeout(Some(Duration::from_secs(1)))?;
-    stream.write_all(b"GET /healthz HTTP/1.1\r\n\r\n")?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer)?;
-    Ok(answer.starts_with("HTTP/1.1 200"))
+    Ok(holdfast_text::http::get(stream, "/healthz")?.0 == 200)
 }
 
 fn listen(address: SocketAddr) -> Result<TcpListener, Failure> {

@@ -1,4 +1,5 @@
-//! Creates a data folder so that an interrupted command leaves nothing that a node would start from.
+//! Creates a data folder so that an interrupted command leaves nothing that a node would start
+//! from.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};

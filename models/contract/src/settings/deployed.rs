@@ -130,6 +130,8 @@ pub struct Deployment<C: 'static> {
     pub hazards: &'static [Limit<C>],
     /// [`Deployed::gives_up`].
     pub gives_up: fn(&C) -> Vec<GivenUp>,
+    /// [`Deployed::withheld`].
+    pub withheld: fn(&C, &Faults) -> Vec<GivenUp>,
     /// The settings that a cluster file can name.
     table: Table<C>,
     /// All settings, including those of models only.
@@ -154,6 +156,7 @@ impl<C: Deployed> Deployment<C> {
             completed: C::completed,
             scaled_down: C::scaled_down,
             gives_up: C::gives_up,
+            withheld: C::withheld,
             checked: C::CHECKED,
             limits: C::LIMITS,
             hazards: C::HAZARDS,

@@ -12,7 +12,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
         of_three(ALL), failures(1, 1).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK,
-            NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+            NO_ACKNOWLEDGED_UPDATE_IS_LOST, REFINES_THE_PROOF;
 
     "deposed-leader-is-waited-for" [A23]
         "Are reads at a deposed leader up to date if the new leader still waits for the deposed leader's acknowledgement?"

@@ -64,6 +64,14 @@ impl Alike {
         self.is_shortcut.splice(..0, vec![false; count]);
     }
 
+    /// Puts the worlds of `other` last.
+    pub(super) fn append(&mut self, mut other: Self) {
+        other.deciding.iter_mut().flatten().for_each(|it| *it += self.deciding.len());
+        self.deciding.extend(other.deciding);
+        self.is_part.extend(other.is_part);
+        self.is_shortcut.extend(other.is_shortcut);
+    }
+
     /// Whether the result of `world` counts. Which of two twins ends first depends on the load, so
     /// a shortcut may only confirm what its twin would find.
     pub(super) fn counts(&self, world: usize, exploration: &Exploration) -> bool {

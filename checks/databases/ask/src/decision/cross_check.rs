@@ -68,11 +68,7 @@ impl Decision {
 
     fn add_explored(&mut self, world: Workload, found: Exploration) {
         let index = self.worlds.len();
-        self.worlds.push(world);
-        self.judgements.push(None);
-        self.alike.deciding.push(vec![index]);
-        self.alike.is_part.push(false);
-        self.alike.is_shortcut.push(false);
+        self.append(Self::of(vec![world], &[]));
         self.note(index, found);
     }
 }

@@ -15,6 +15,7 @@
 //! quorums to intersect. If more than one replica may crash, all five are explored.
 
 mod alike;
+mod cited;
 mod cross_check;
 mod race;
 mod rounds;
@@ -59,6 +60,8 @@ pub struct Decision {
     contradicted: Option<&'static str>,
     /// The main guarantee. If it is violated, the other guarantees get only a short search.
     first: Option<&'static str>,
+    /// The properties to which a limit applies, each with the scenario that violates it.
+    cited: Vec<(&'static str, &'static str)>,
 }
 
 impl Decision {
@@ -197,7 +200,22 @@ impl Decision {
             beyond_theorems: BTreeSet::new(),
             contradicted: None,
             first: None,
+            cited: Vec::new(),
         }
+    }
+
+    /// Adds the properties and worlds of the question `other`, which has not run yet. All
+    /// properties then get a full search, even if the main guarantee is violated.
+    pub fn widen(&mut self, other: Self) {
+        self.first = None;
+        self.append(other);
+    }
+
+    fn append(&mut self, other: Self) {
+        self.alike.append(other.alike);
+        self.wanted.extend(other.wanted);
+        self.worlds.extend(other.worlds);
+        self.judgements.extend(other.judgements);
     }
 
     /// Whether world `index` was explored to its end, or another one that decides the same.
@@ -257,6 +275,16 @@ impl Decision {
     /// The world with the shortest trace to a violation of `property`.
     #[must_use]
     pub fn violated_in(&self, property: &str) -> Option<&Workload> {
+        self.shortest(property).map(|(_, world)| world)
+    }
+
+    /// The number of steps of the shortest counterexample to `property`.
+    #[must_use]
+    pub fn violation(&self, property: &str) -> Option<u16> {
+        self.shortest(property).filter(|_| self.is_violated(property)).map(|(steps, _)| steps)
+    }
+
+    fn shortest(&self, property: &str) -> Option<(u16, &Workload)> {
         let steps = |judgement: &Judgement| {
             let mut judged = judgement.judged.iter();
             let judged = judged.find(|judged| judged.statement.name == property)?;
@@ -266,7 +294,7 @@ impl Decision {
             }
         };
         let violated = self.found().filter_map(|(world, found)| Some((steps(found)?, world)));
-        violated.min_by_key(|(steps, _)| *steps).map(|(_, world)| world)
+        violated.min_by_key(|(steps, _)| *steps)
     }
 
     /// Whether `property` is violated.

@@ -66,8 +66,10 @@ pub(super) fn access<'h>(history: &History, operation: &'h Operation) -> Option<
             let [from, to] = operation.input.elements()? else { return None };
             match &operation.outcome {
                 Outcome::Ok(Value::Bool(false)) => Some(Access::ReadOther(from)),
-                Outcome::Failed(error) => (history.failed_swaps_observe || is_mismatch(error))
-                    .then_some(Access::ReadOther(from)),
+                Outcome::Failed(error) => {
+                    let is_implied = history.failed_swaps_observe && error.is_nil();
+                    (is_implied || is_mismatch(error)).then_some(Access::ReadOther(from))
+                }
                 _ => Some(Access::Swap(from, to)),
             }
         }

@@ -104,7 +104,7 @@ pub(super) fn judge(case: &mut Case<'_>) {
         return case.nothing("no read");
     }
     let is_reset = is_reset(history);
-    let given = case.question.initial.as_ref().and_then(Value::number);
+    let given = case.question.initial.as_ref().map(|it| it.number().unwrap_or(0));
     let initial = |operations: &[usize]| {
         let sums = || before_sums(history, operations).filter(|_| shows_sums);
         let known = given.or_else(|| early(history, operations)).or_else(sums);
@@ -115,6 +115,7 @@ pub(super) fn judge(case: &mut Case<'_>) {
     let mut begins: Vec<i64> = history.by_key().iter().map(|key| initial(key)).collect();
     begins.sort_unstable();
     begins.dedup();
+    case.guess = begins.iter().find(|it| given.is_none() && **it != 0).copied().map(Value::Int);
     case.assumed.push(match begins.as_slice() {
         [one] => format!("The counter begins at {one}."),
         _ => "Each counter begins at what was read first.".to_owned(),

@@ -10,7 +10,7 @@ use crate::value::Value;
 pub(super) fn judge(case: &mut Case<'_>) {
     let mut known: FxHashMap<&Value, Vec<usize>> = FxHashMap::default();
     for (index, operation) in case.history.operations.iter().enumerate() {
-        if let Some(id) = operation.answer().filter(|id| !id.is_nil()) {
+        if let Some(id) = operation.answer() {
             known.entry(id).or_default().push(index);
         }
     }

@@ -1,7 +1,8 @@
 //! Determines the initial value of each key. The user may give it. Otherwise it is inferred from a
-//! read that cannot have seen any write.
+//! read that cannot have seen any write. That is a guess, unless the value stands for a missing
+//! key.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -29,8 +30,22 @@ impl Initial {
     }
 
     /// Infers initial values from the first read of each key. Unread keys get the value that all
-    /// those reads share, or else nil.
-    fn new(case: &mut Case<'_>, first: Vec<(Value, Value)>, is_certain: bool) -> Self {
+    /// those reads share, or else nil. `is_written` says whether a client writes a value to any
+    /// key.
+    fn new(
+        case: &mut Case<'_>,
+        first: Vec<(Value, Value)>,
+        is_certain: bool,
+        is_written: &dyn Fn(&Value) -> bool,
+    ) -> Self {
+        // Formats without times define 0 as the initial value. Elsewhere it may be real data.
+        let stands_for_nothing = |value: &&Value| {
+            let may_be_data = matches!(value, Value::Int(_) | Value::Bool(_));
+            is_empty(value) && !(may_be_data && case.history.has_time) && !is_written(value)
+        };
+        let distinct = BTreeSet::from_iter(first.iter().map(|(_, value)| value));
+        case.guess =
+            distinct.into_iter().find(|it| !it.is_nil() && !stands_for_nothing(it)).cloned();
         let mut values = first.iter().map(|(_, value)| value);
         let shared = values.next().filter(|first| values.all(|value| value == *first));
         let (common, keys) = match shared {
@@ -63,7 +78,9 @@ impl Initial {
                 first.push((key, value.clone()));
             }
         }
-        Self::new(case, first, is_certain)
+        let is_written =
+            |value: &Value| history.operations.iter().any(|it| attempted(it) == Some(value));
+        Self::new(case, first, is_certain, &is_written)
     }
 
     /// The initial values of registers in transactions: those that were read, and that no
@@ -131,13 +148,16 @@ impl Initial {
         let mut first: Vec<(Value, Value)> =
             known.into_iter().map(|(key, value)| (key.clone(), value.clone())).collect();
         first.sort_unstable();
-        Self::new(case, first, false)
+        Self::new(case, first, false, &|value| values.keys().any(|(_, written)| *written == value))
     }
 }
 
 /// Removes the elements that every read of a list begins with, and that no transaction appends, if
-/// one was read before another transaction appended to the list. Returns them in words.
-pub(super) fn take_first_elements(history: &History, transactions: &mut [Transaction]) -> String {
+/// one was read before another transaction appended to the list. Returns them by key.
+pub(super) fn take_first_elements(
+    history: &History,
+    transactions: &mut [Transaction],
+) -> Vec<(Value, Value)> {
     let mut appended: FxHashSet<(&Value, &Value)> = FxHashSet::default();
     let mut calls: FxHashMap<&Value, Vec<(u64, usize)>> = FxHashMap::default();
     for one in transactions.iter() {
@@ -178,8 +198,7 @@ pub(super) fn take_first_elements(history: &History, transactions: &mut [Transac
             list.drain(..known.len());
         }
     }
-    let all = first.into_iter().map(|(key, elements)| format!("{key} = {}", Value::List(elements)));
-    all.collect::<Vec<String>>().join(", ")
+    first.into_iter().map(|(key, elements)| (key, Value::List(elements))).collect()
 }
 
 /// Whether clients or stores use `value` for a missing key.

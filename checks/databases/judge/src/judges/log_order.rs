@@ -21,6 +21,8 @@ pub(super) struct Sent<'h> {
 /// A message that a transaction polled.
 pub(super) struct Polled<'h> {
     pub(super) operation: usize,
+    /// The position of the poll in its transaction.
+    pub(super) step: usize,
     pub(super) key: &'h Value,
     pub(super) value: &'h Value,
     pub(super) offset: i64,
@@ -85,15 +87,13 @@ pub(super) fn sends(history: &History, sent: &[Sent<'_>]) -> Option<Evidence> {
 }
 
 /// A poll that goes back, or that passes over a message. With `subscribe`, the partitions of a
-/// client change at any time.
+/// client can change between any two polls, but not within one.
 pub(super) fn polls(
     history: &History,
     sent: &[Sent<'_>],
     polled: &[Polled<'_>],
 ) -> Option<Evidence> {
-    if history.operations.iter().any(|one| &*one.function == "subscribe") {
-        return None;
-    }
+    let subscribes = history.operations.iter().any(|one| &*one.function == "subscribe");
     let mut offsets: BTreeMap<&Value, BTreeSet<i64>> = BTreeMap::new();
     let sent = sent.iter().filter(|sent| !history.operations[sent.operation].is_failed());
     let known = sent.filter_map(|sent| Some((sent.key, sent.offset?)));
@@ -111,12 +111,13 @@ pub(super) fn polls(
         let all = assigned.get(&session).map(Vec::as_slice).unwrap_or_default();
         all.iter().any(|index| (from..to).contains(index))
     };
-    let mut last: FxHashMap<(usize, &Value), (i64, usize)> = FxHashMap::default();
+    let mut last: FxHashMap<(usize, &Value), &Polled<'_>> = FxHashMap::default();
     polled.iter().find_map(|one| {
         let session = history.operations[one.operation].session;
-        let before = last.insert((session, one.key), (one.offset, one.operation));
-        let (before, first) = before?;
-        if is_assigned(session, first, one.operation) {
+        let &Polled { offset: before, operation: first, step, .. } =
+            last.insert((session, one.key), one)?;
+        let is_one_poll = (first, step) == (one.operation, one.step);
+        if subscribes && !is_one_poll || is_assigned(session, first, one.operation) {
             return None;
         }
         let (anomaly, reason) = if one.offset <= before {
@@ -130,6 +131,8 @@ pub(super) fn polls(
             );
             ("skipped message", reason)
         };
-        Some(Evidence::new(anomaly, vec![first, one.operation], reason).at(Some(one.key)))
+        let mut operations = vec![first, one.operation];
+        operations.dedup();
+        Some(Evidence::new(anomaly, operations, reason).at(Some(one.key)))
     })
 }

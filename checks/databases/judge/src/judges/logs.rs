@@ -7,16 +7,21 @@ use super::log_order::{Polled, Sent};
 use super::{Case, log_order};
 use crate::guarantee::Guarantee;
 use crate::history::{Operation, Outcome};
-use crate::judgement::Evidence;
+use crate::input::Unusable;
+use crate::judgement::{Evidence, Verdict};
 use crate::value::Value;
 
-pub(super) fn judge(case: &mut Case<'_>) {
+/// What the errors of unusable replies expect.
+const STEPS: &str = "steps such as [[:send :x [0 5]] [:poll {:x [[0 5]]}]]";
+const MESSAGES: &str = "a list of pairs of an offset and a message";
+
+pub(super) fn judge(case: &mut Case<'_>) -> Result<(), Unusable> {
     let history = case.history;
     let operations = &history.operations;
     let mut sent = Vec::new();
     let mut polled = Vec::new();
     for (index, operation) in operations.iter().enumerate() {
-        read_steps(index, operation, &mut sent, &mut polled);
+        read_steps(index, operation, &mut sent, &mut polled)?;
     }
     // The offset of a send counts if its transaction took effect: it was acknowledged, or one of
     // its messages was polled.
@@ -57,10 +62,22 @@ pub(super) fn judge(case: &mut Case<'_>) {
         let found = aborted.or_else(|| offsets(&sent, &polled));
         found.or_else(|| log_order::circular(history, reads()))
     });
-    case.broken_if(Guarantee::NoLostWrites, &|| lost(&sent, &polled, &effective));
+    case.decide(Guarantee::NoLostWrites, &|_| {
+        let unseen = |it: &&Sent<'_>| {
+            effective.contains(&it.operation) && !seen.contains(&(it.key, it.value))
+        };
+        match (lost(&sent, &polled, &effective), sent.iter().filter(unseen).count()) {
+            (Some(evidence), _) => evidence.into(),
+            (None, 0) => Verdict::Kept,
+            (None, count) => Verdict::Undecided(format!(
+                "{count} messages took effect and were never polled: poll each key to its end"
+            )),
+        }
+    });
     case.broken_if(Guarantee::NoDuplicates, &|| log_order::duplicate(&sent, &polled));
     case.broken_if(Guarantee::MonotonicWrites, &|| log_order::sends(history, &sent));
     case.broken_if(Guarantee::MonotonicReads, &|| log_order::polls(history, &sent, &polled));
+    Ok(())
 }
 
 fn read_steps<'h>(
@@ -68,30 +85,51 @@ fn read_steps<'h>(
     operation: &'h Operation,
     sent: &mut Vec<Sent<'h>>,
     polled: &mut Vec<Polled<'h>>,
-) {
-    let steps = operation.answer().unwrap_or(&operation.input);
-    for step in steps.elements().unwrap_or_default() {
+) -> Result<(), Unusable> {
+    let steps = operation.answer().filter(|it| !it.is_nil()).unwrap_or(&operation.input);
+    let wrong = |what, found: &Value| {
+        Err(Unusable::expected(operation.last_line(), what, &found.to_string()))
+    };
+    // Other operations, such as `assign`, have lists of keys.
+    let has_steps = matches!(&*operation.function, "send" | "poll" | "txn");
+    if has_steps && !steps.is_nil() && steps.elements().is_none() {
+        return wrong(STEPS, steps);
+    }
+    for (place, step) in steps.elements().unwrap_or_default().iter().enumerate() {
         match step.elements().unwrap_or_default() {
             [name, key, value] if name.word() == Some("send") => {
                 // An acknowledged message is a pair of offset and value.
                 let (offset, value) = match value.elements() {
-                    Some([offset, value]) if offset.number().is_some() => (offset.number(), value),
+                    Some([offset, value]) if offset.number().is_some() || offset.is_nil() => {
+                        (offset.number(), value)
+                    }
                     _ => (None, value),
                 };
                 sent.push(Sent { operation: index, key, value, offset });
             }
+            [name] | [name, Value::Nil] if name.word() == Some("poll") => {}
             [name, Value::Map(keys)] if name.word() == Some("poll") => {
                 for (key, messages) in keys {
-                    for message in messages.elements().unwrap_or_default() {
-                        let Some([offset, value]) = message.elements() else { continue };
-                        let Some(offset) = offset.number() else { continue };
-                        polled.push(Polled { operation: index, key, value, offset });
+                    let Some(messages) = messages.elements().or(messages.is_nil().then_some(&[]))
+                    else {
+                        return wrong(MESSAGES, messages);
+                    };
+                    for message in messages {
+                        let pair = message.elements().unwrap_or_default();
+                        let ([_, value], Some(offset)) =
+                            (pair, pair.first().and_then(Value::number))
+                        else {
+                            return wrong(MESSAGES, message);
+                        };
+                        polled.push(Polled { operation: index, step: place, key, value, offset });
                     }
                 }
             }
+            _ if has_steps => return wrong(STEPS, step),
             _ => {}
         }
     }
+    Ok(())
 }
 
 /// An offset with two values.

@@ -26,6 +26,7 @@ mod transactional;
 use crate::budget::Budget;
 use crate::data::{Data, infer, separate_keys};
 use crate::guarantee::{Guarantee, names};
+use crate::guesses::differs;
 use crate::history::{History, Outcome};
 use crate::input::Unusable;
 use crate::judgement::{Answer, Evidence, Judgement, Question, Verdict};
@@ -42,6 +43,8 @@ struct Case<'a> {
     assumed: Vec<String>,
     orders: Vec<Vec<usize>>,
     measured: Vec<String>,
+    /// An initial value that was inferred from a read, and is not the usual one.
+    guess: Option<Value>,
 }
 
 /// Checks which guarantees `history` keeps. The [crate documentation](crate) has an example.
@@ -92,15 +95,49 @@ fn judge_as_is(history: &mut History, question: &Question) -> Result<Judgement, 
         );
         data = question.data.map_or_else(|| infer(history), Ok)?;
     }
-    let budget = Budget::new(question.time, question.memory.unwrap_or(Budget::default().memory));
-    let (answers, orders, measured) = (Vec::new(), Vec::new(), Vec::new());
-    let mut case = Case { history, question, budget, data, answers, assumed, orders, measured };
     if let Some(asked) = question.guarantee.filter(|asked| !questions(data).contains(asked)) {
         let all = names(questions(data));
         let reason = format!("`{asked}` is no question for {data} histories; there are {all}");
         return Err(Unusable::whole(reason));
     }
+    let initial = question.initial.as_ref().filter(|it| !it.is_nil() && it.number().is_none());
+    if let (Some(initial), Data::Counter | Data::Bank) = (initial, data) {
+        let reason =
+            format!("--initial needs a whole number for {data} histories; found `{initial}`");
+        return Err(Unusable::whole(reason));
+    }
+    if question.initial.as_ref().is_some_and(|it| !it.is_nil()) && data == Data::ListAppend {
+        return Err(Unusable::whole("for lists, --initial is either nil or any"));
+    }
     check(history, data)?;
+    let (mut judgement, guess) = decide(history, question, data, assumed)?;
+    if let Some(guess) = guess.filter(|_| !question.begins_with_any) {
+        let question = Question { initial: Some(Value::Nil), ..question.clone() };
+        let (usual, _) = decide(history, &question, data, Vec::new())?;
+        let reason = format!(
+            "it depends on whether {guess} was there before the first write: say `--initial nil` if \
+             nothing was. Otherwise say `--initial any`"
+        );
+        for answer in &mut judgement.answers {
+            if answer.verdict == Verdict::Kept && differs(answer, &usual) {
+                answer.verdict = Verdict::Undecided(reason.clone());
+            }
+        }
+    }
+    Ok(judgement)
+}
+
+/// Runs the checker for `data`. Also returns an initial value that the checker has guessed.
+fn decide(
+    history: &History,
+    question: &Question,
+    data: Data,
+    assumed: Vec<String>,
+) -> Result<(Judgement, Option<Value>), Unusable> {
+    let budget = Budget::new(question.time, question.memory.unwrap_or(Budget::default().memory));
+    let (answers, orders, measured, guess) = Default::default();
+    let mut case =
+        Case { history, question, budget, data, answers, assumed, orders, measured, guess };
     match data {
         Data::Register => registers::judge(&mut case),
         Data::Text => texts::judge(&mut case),
@@ -112,10 +149,11 @@ fn judge_as_is(history: &mut History, question: &Question) -> Result<Judgement, 
         Data::Ids => ids::judge(&mut case),
         Data::Bank => bank::judge(&mut case),
         Data::ListAppend | Data::RwRegister => transactional::judge(&mut case)?,
-        Data::Log => logs::judge(&mut case),
+        Data::Log => logs::judge(&mut case)?,
         Data::Revisions => revisions::judge(&mut case),
     }
-    Ok(case.finish())
+    let guess = case.guess.take();
+    Ok((case.finish(), guess))
 }
 
 /// Whether each operation is about one key, which its value may name.
@@ -168,9 +206,17 @@ fn check(history: &History, data: Data) -> Result<(), Unusable> {
 fn expected_answer(function: &str, data: Data, answer: &Value) -> Option<&'static str> {
     match (function, data) {
         ("contains", _) if members::told(answer).is_none() => Some("true or false"),
+        ("exists", _) if !matches!(answer, Value::Bool(_) | Value::Int(_)) => Some("true or false"),
+        ("generate", _) if answer.is_nil() => Some("an id"),
+        ("drain", _) if answer.word() == Some("exhausted") => None,
+        ("read", Data::Bank) if bank::balances(answer).is_none() => {
+            Some("the balances of all accounts, as whole numbers")
+        }
         _ if answer.is_nil() => None,
         ("read" | "get", Data::Counter) if answer.number().is_none() => Some("a whole number"),
-        ("read" | "get", Data::Set) if answer.elements().is_none() => Some("a list of elements"),
+        ("read" | "get", Data::Set) | ("drain", _) if answer.elements().is_none() => {
+            Some("a list of elements")
+        }
         _ => None,
     }
 }

@@ -176,6 +176,8 @@ fn precedences(history: &History, operations: &[usize]) -> Vec<String> {
     let precedes = |a: usize, b: usize| all[a].returned.is_some_and(|end| end < all[b].call);
     let mut sorted = operations.to_vec();
     by_key(&mut sorted, &|one| (all[one].call, 0));
+    // The comparison is cubic, and evidence that could not be shrunk may be the whole history.
+    sorted.drain(..sorted.len().saturating_sub(MOST * MOST));
     let mut sentences = Vec::new();
     // The shortest time between operations of different clients.
     let mut least: Option<i128> = None;

@@ -29,6 +29,19 @@ struct Element<'h> {
     dequeued: Vec<usize>,
 }
 
+impl Element<'_> {
+    /// The acknowledged enqueues with the times of their returns, the earliest first.
+    fn acknowledged(&self, history: &History) -> Vec<(u64, usize)> {
+        let end = |index: &usize| {
+            let enqueue = &history.operations[*index];
+            Some((enqueue.answer().and(enqueue.returned)?, *index))
+        };
+        let mut ends = Vec::from_iter(self.enqueued.iter().filter_map(end));
+        ends.sort_unstable();
+        ends
+    }
+}
+
 pub(super) fn judge(case: &mut Case<'_>) {
     let history = case.history;
     let mut elements: FxHashMap<(Option<&Value>, &Value), Element<'_>> = FxHashMap::default();
@@ -42,7 +55,8 @@ pub(super) fn judge(case: &mut Case<'_>) {
             elements.entry((key, element)).or_insert_with_key(new).dequeued.push(index);
         }
     }
-    if elements.values().all(|element| element.dequeued.is_empty()) {
+    let is_observed = history.operations.iter().any(is_empty);
+    if !is_observed && elements.values().all(|element| element.dequeued.is_empty()) {
         return case.nothing("nothing was dequeued");
     }
     let mut elements: Vec<Element<'_>> = elements.into_values().collect();
@@ -55,7 +69,7 @@ pub(super) fn judge(case: &mut Case<'_>) {
         case.measured.push(format!("{twice} elements were delivered more than once."));
     }
     case.decide(Guarantee::Linearizable, &|case| match case.data {
-        Data::Fifo => first_in_first_out(case),
+        Data::Fifo => first_in_first_out(case, &elements),
         _ => unordered(history, &elements),
     });
 }
@@ -67,8 +81,11 @@ pub(super) fn is_drained(history: &History) -> bool {
 
 /// The dequeues and drains without an answer.
 fn unanswered(history: &History) -> impl Iterator<Item = &Operation> {
-    let all = history.operations.iter();
-    all.filter(|one| one.outcome == Outcome::Unknown && &*one.function != "enqueue")
+    history.operations.iter().filter(|one| is_unanswered(one))
+}
+
+fn is_unanswered(operation: &Operation) -> bool {
+    operation.outcome == Outcome::Unknown && &*operation.function != "enqueue"
 }
 
 fn unwritten(elements: &[Element<'_>]) -> Option<Evidence> {
@@ -80,12 +97,11 @@ fn unwritten(elements: &[Element<'_>]) -> Option<Evidence> {
 /// Lost elements: acknowledged and never dequeued, unless an unanswered dequeue may have taken
 /// them.
 fn lost(history: &History, elements: &[Element<'_>]) -> Verdict {
-    let is_acknowledged = |index: &&usize| history.operations[**index].answer().is_some();
-    let mut lost: Vec<(&Value, usize)> = elements
-        .iter()
-        .filter(|one| one.dequeued.is_empty())
-        .filter_map(|one| Some((one.value, *one.enqueued.iter().find(is_acknowledged)?)))
-        .collect();
+    let mut lost: Vec<(&Value, usize)> = Vec::new();
+    for element in elements {
+        let left = element.acknowledged(history).into_iter().skip(element.dequeued.len());
+        lost.extend(left.map(|(_, enqueue)| (element.value, enqueue)));
+    }
     if lost.is_empty() {
         return Verdict::Kept;
     }
@@ -126,12 +142,10 @@ fn lost(history: &History, elements: &[Element<'_>]) -> Verdict {
 fn is_empty(one: &Operation) -> bool {
     match &*one.function {
         "drain" => one.answer().is_some(),
-        // Jepsen's clients fail with `:exhausted`, or without a reason.
+        // Jepsen's clients fail with `:exhausted`.
         "dequeue" => match &one.outcome {
             Outcome::Ok(answer) => answer.is_nil(),
-            Outcome::Failed(error) => {
-                error.is_nil() || matches!(error.word(), Some("exhausted" | "empty"))
-            }
+            Outcome::Failed(error) => matches!(error.word(), Some("exhausted" | "empty")),
             Outcome::Unknown => false,
         },
         _ => false,
@@ -148,28 +162,56 @@ fn last_empty(history: &History) -> FxHashMap<Option<&Value>, u64> {
     last
 }
 
-/// An element that was in the queue from the beginning to the end of a dequeue that found nothing.
-fn overlooked(history: &History, elements: &[Element<'_>]) -> Option<Evidence> {
-    let all = &history.operations;
-    let has_pending = unanswered(history).next().is_some();
-    let empty = |index: &usize| {
-        &*all[*index].function == "dequeue" && all[*index].answer() == Some(&Value::Nil)
-    };
-    let empty: Vec<usize> = (0..all.len()).filter(empty).collect();
-    elements.iter().find_map(|Element { value, enqueued, dequeued }| {
-        // A dequeue without an answer may have taken what never came out.
-        let ([enqueue], false) = (&**enqueued, has_pending && dequeued.is_empty()) else {
-            return None;
-        };
-        let since = all[*enqueue].returned.filter(|_| all[*enqueue].answer().is_some())?;
-        let until = dequeued.iter().map(|one| all[*one].call).min().unwrap_or(u64::MAX);
-        // They are in the order of their calls.
-        let first = empty.partition_point(|one| all[*one].call <= since);
-        let within = empty[first..].iter().take_while(|one| all[**one].call < until);
-        let mut within = within.filter(|one| all[**one].key == all[*enqueue].key);
-        let found = within.find(|one| all[**one].returned.is_some_and(|end| end < until))?;
-        let reason = format!("{value} was in the queue, and a dequeue found nothing.");
-        Some(Evidence::new("overlooked element", vec![*enqueue, *found], reason))
+/// A time in which one copy of an element was certainly in the queue. Its ends are excluded.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Stay {
+    since: u64,
+    until: u64,
+    enqueue: usize,
+}
+
+/// The stays of the `elements` of the queue with these `operations`, the earliest first. Each copy
+/// leaves as early as it can.
+fn stays(history: &History, operations: &[usize], elements: &[&Element<'_>]) -> Vec<Stay> {
+    let mut stays = Vec::new();
+    for element in elements {
+        let mut calls = history.pick(&element.dequeued).map(|dequeue| dequeue.call);
+        for (since, enqueue) in element.acknowledged(history) {
+            stays.push(Stay { since, until: calls.next().unwrap_or(u64::MAX), enqueue });
+        }
+    }
+    stays.sort_unstable();
+    // A dequeue without an answer may have taken one copy that never came out, and a drain all.
+    let mut pending = history.pick(operations).filter(|it| is_unanswered(it)).peekable();
+    for stay in stays.iter_mut().filter(|it| it.until == u64::MAX) {
+        let Some(taker) = pending.peek() else { break };
+        stay.until = taker.call;
+        pending.next_if(|it| &*it.function != "drain");
+    }
+    stays
+}
+
+/// A dequeue or a drain that ends with an empty queue, although the `stays` cover all its time.
+fn overlooked(history: &History, operations: &[usize], stays: &[Stay]) -> Option<Evidence> {
+    // Each stay here ends later than all that began before it.
+    let mut longest: Vec<Stay> = Vec::new();
+    for stay in stays {
+        longest.extend(longest.last().is_none_or(|it| it.until < stay.until).then_some(*stay));
+    }
+    let mut empty = operations.iter().filter(|it| is_empty(&history.operations[**it]));
+    empty.find_map(|index| {
+        let operation = &history.operations[*index];
+        let (mut at, end, mut cover) = (operation.call, operation.returned?, Vec::new());
+        while at <= end {
+            let stay = longest[..longest.partition_point(|it| it.since < at)].last();
+            let stay = stay.filter(|it| at < it.until)?;
+            cover.push(stay.enqueue);
+            at = stay.until;
+        }
+        let value = &history.operations[*cover.last()?].input;
+        let reason = format!("{value} was in the queue, and a {} missed it.", operation.function);
+        cover.push(*index);
+        Some(Evidence::new("overlooked element", cover, reason))
     })
 }
 
@@ -195,23 +237,44 @@ fn unordered(history: &History, elements: &[Element<'_>]) -> Verdict {
             Evidence::new("future read", vec![*index, enqueued[0]], reason)
         })
     });
-    found.or_else(|| overlooked(history, elements)).map_or(Verdict::Kept, Verdict::from)
+    let overlooked = || {
+        let mut by_key: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        for element in elements {
+            let key = history.pick(&element.enqueued).next().and_then(|it| it.key.as_ref());
+            by_key.entry(key).or_default().push(element);
+        }
+        history.by_key().iter().find_map(|operations| {
+            let own = by_key.get(&history.operations[operations[0]].key.as_ref())?;
+            overlooked(history, operations, &stays(history, operations, own))
+        })
+    };
+    found.or_else(overlooked).map_or(Verdict::Kept, Verdict::from)
 }
 
-fn first_in_first_out(case: &mut Case<'_>) -> Verdict {
+fn first_in_first_out(case: &mut Case<'_>, elements: &[Element<'_>]) -> Verdict {
     let history = case.history;
     if is_drained(history) {
         let reason = "a drain takes many elements at once: its order is not judged".to_owned();
         return Verdict::Undecided(reason);
     }
-    each_key(case, &|operations| {
+    let verdict = each_key(case, &|operations| {
         let mut numbers = Numbers::default();
         let part = Part::new(Fifo::default());
         part.with(history, operations, &mut |one| match (&*one.function, one.answer()) {
             ("enqueue", _) if !one.is_failed() => Some(Step::Enqueue(numbers.of(&one.input))),
-            ("dequeue", Some(Value::Nil)) => Some(Step::Empty),
+            ("dequeue", _) if is_empty(one) => Some(Step::Empty),
             ("dequeue", Some(element)) => Some(Step::Dequeue(numbers.of(element))),
             _ => None,
         })
-    })
+    });
+    if !matches!(verdict, Verdict::Broken(_)) || unanswered(history).next().is_none() {
+        return verdict;
+    }
+    // The search has left out the dequeues without an answer.
+    match unordered(history, elements) {
+        Verdict::Kept => Verdict::Undecided(
+            "a dequeue has no answer: it may have taken the element that is missing".to_owned(),
+        ),
+        broken => broken,
+    }
 }

@@ -34,7 +34,13 @@ pub(super) fn judge(case: &mut Case<'_>) {
         return case.nothing("no read");
     }
     case.broken_if(Guarantee::NoUnwrittenReads, &|| keys.iter().find_map(Key::unwritten));
-    case.broken_if(Guarantee::NoLostWrites, &|| keys.iter().find_map(Key::lost));
+    case.decide(Guarantee::NoLostWrites, &|_| match keys.iter().find_map(Key::lost) {
+        Some(evidence) => evidence.into(),
+        None if keys.iter().any(Key::is_unread) => {
+            Verdict::Undecided("a set was never read after an addition to it".to_owned())
+        }
+        None => Verdict::Kept,
+    });
     case.decide(Guarantee::Linearizable, &|_| {
         let verdicts = keys.iter().map(Key::linearizable);
         // Broken before undecided before kept.
@@ -59,12 +65,17 @@ impl<'h> Key<'h> {
                     key.order.push(&operation.input);
                 } else {
                     key.repeated = true;
-                    // After a failed addition, another one of the same element may have succeeded.
-                    if history.operations[*first].is_failed() {
+                    // The addition that shows most counts: a retry may have succeeded.
+                    let earlier = &history.operations[*first];
+                    if earlier.is_failed()
+                        || earlier.answer().is_none() && operation.answer().is_some()
+                    {
                         *first = *index;
                     }
                 }
-            } else if let Some(elements) = operation.answer().and_then(Value::elements) {
+            } else if let Some(answer) = operation.answer() {
+                // A set that does not exist reads as nil.
+                let elements = answer.elements().unwrap_or_default();
                 key.reads.push(Read { operation: *index, elements: elements.iter().collect() });
             }
         }
@@ -88,6 +99,16 @@ impl<'h> Key<'h> {
             let reason =
                 format!("{first} is read, and no client added it ({count} such elements).");
             Some(self.evidence("unwritten read", vec![read.operation], reason))
+        })
+    }
+
+    /// Whether additions were acknowledged, and no read shows one or began after one.
+    fn is_unread(&self) -> bool {
+        let adds = self.adds.values().map(|add| self.operation(*add));
+        let first = adds.filter(|add| add.answer().is_some()).filter_map(|add| add.returned).min();
+        first.is_some_and(|first| {
+            let is_early = |read: &Read<'_>| self.operation(read.operation).call <= first;
+            self.reads.iter().all(|read| read.elements.is_empty() && is_early(read))
         })
     }
 

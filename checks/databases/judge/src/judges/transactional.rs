@@ -21,6 +21,9 @@ pub(super) fn judge(case: &mut Case<'_>) -> Result<(), Unusable> {
         case.nothing("no read");
         return Ok(());
     }
+    if case.data == Data::ListAppend {
+        require_lists(case.history, &all)?;
+    }
     let mut initial = Initial::default();
     let observed = if case.data == Data::ListAppend {
         lists(case, all)
@@ -49,15 +52,34 @@ pub(super) fn judge(case: &mut Case<'_>) -> Result<(), Unusable> {
     Ok(())
 }
 
+/// Rejects a read that returns neither a list nor nil.
+fn require_lists(history: &History, all: &[Transaction]) -> Result<(), Unusable> {
+    for transaction in all {
+        for step in &transaction.steps {
+            if let Action::Read(Some(value)) = &step.action
+                && !(value.is_nil() || value.elements().is_some())
+            {
+                let line = history.operations[transaction.operation].last_line();
+                return Err(Unusable::expected(line, "a list in each read", &value.to_string()));
+            }
+        }
+    }
+    Ok(())
+}
+
 /// The versions of lists. If elements are there from the beginning, they are left out.
 fn lists(case: &mut Case<'_>, all: Vec<Transaction>) -> Observed {
     let observed = observe_lists(all);
-    if !observed.direct.iter().any(|direct| direct.anomaly == "unwritten read") {
+    let has_unwritten = observed.direct.iter().any(|direct| direct.anomaly == "unwritten read");
+    if !has_unwritten || case.question.initial.is_some() {
         return observed;
     }
     let mut all = observed.transactions;
     let begun = initial::take_first_elements(case.history, &mut all);
     if !begun.is_empty() {
+        case.guess = Some(Value::Map(begun.clone()));
+        let begun = Vec::from_iter(begun.iter().map(|(key, list)| format!("{key} = {list}")));
+        let begun = begun.join(", ");
         case.assumed.push(format!("Lists that every read begins with were there before: {begun}."));
     }
     observe_lists(all)

@@ -19,6 +19,8 @@ struct Key<'t> {
     /// The values that transactions read, including their own appends, which reveals the position
     /// of those appends.
     shown: Vec<(u32, &'t [Value])>,
+    /// Every value that was read, also against the steps of its own transaction.
+    answers: Vec<(u32, &'t [Value])>,
 }
 
 /// Determines the versions of each key.
@@ -53,7 +55,7 @@ pub fn observe(transactions: Vec<Transaction>) -> Observed {
     let mut longest = Vec::with_capacity(keys.len());
     for key in &keys {
         let list = key.longest(&mut observed.direct);
-        key.check_elements(transactions, &mut observed.direct);
+        key.check_elements(list, transactions, &mut observed.direct);
         key.check_last(&mut observed.direct);
         for writer in list.iter().filter_map(|element| key.writers.get(element)) {
             observed.effective[*writer as usize] |=
@@ -94,6 +96,7 @@ fn read_steps<'t>(
             Action::Read(Some(list)) => list.elements().unwrap_or_default(),
             _ => continue,
         };
+        keys[numbers[name]].answers.push((index, list));
         let later = transaction.steps[place + 1..].iter().filter(|later| later.key == step.key);
         let early = later.filter_map(|later| match &later.action {
             Action::Append(element) => list.contains(element).then_some(element),
@@ -125,8 +128,8 @@ fn read_steps<'t>(
 
 impl<'t> Key<'t> {
     fn new(name: &'t Value) -> Self {
-        let (appends, reads, shown) = (Vec::new(), Vec::new(), Vec::new());
-        Self { name, appends, writers: FxHashMap::default(), reads, shown }
+        let (appends, writers, reads, shown, answers) = Default::default();
+        Self { name, appends, writers, reads, shown, answers }
     }
 
     /// The longest list that was read. All others have to be prefixes of it.
@@ -147,13 +150,21 @@ impl<'t> Key<'t> {
     }
 
     /// Reports elements that were never appended, were aborted, or appear twice.
-    fn check_elements(&self, transactions: &[Transaction], direct: &mut Vec<Direct>) {
+    fn check_elements(
+        &self,
+        longest: &[Value],
+        transactions: &[Transaction],
+        direct: &mut Vec<Direct>,
+    ) {
         let mut checked: FxHashSet<&Value> = FxHashSet::default();
         let name = self.name;
-        for (reader, list) in &self.reads {
-            // Lists with a common prefix share elements, so each is checked once.
-            if list.last().is_some_and(|last| checked.contains(last)) {
-                continue;
+        let mut checked_prefix = 0;
+        for (reader, list) in &self.answers {
+            if longest.starts_with(list) {
+                if list.len() <= checked_prefix {
+                    continue;
+                }
+                checked_prefix = list.len();
             }
             let mut own: FxHashSet<&Value> = FxHashSet::default();
             for element in *list {

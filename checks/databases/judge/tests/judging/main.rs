@@ -2,6 +2,7 @@
 //! try every order.
 
 mod anomalies;
+mod damaged;
 mod guesses;
 mod inputs;
 mod jepsen;

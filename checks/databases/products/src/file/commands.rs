@@ -28,11 +28,13 @@ pub(super) fn environment(product: &Product, line: usize, name: &str, value: &st
     if ["FLAGS", "_ARGS", "PGOPTIONS"].iter().any(|end| name.ends_with(end))
         && !name.contains("INITDB")
     {
-        return flags(&[(line, value.to_owned())]);
+        return flags(product, &[(line, value.to_owned())]);
     }
     let mut prefixes = PREFIXES.iter().filter(|(of, _)| *of == product.name);
     let name = match prefixes.find_map(|(_, prefix)| name.strip_prefix(prefix)) {
-        Some(setting) => setting.to_lowercase(),
+        Some(setting) => {
+            setting.to_lowercase().replace('_', if product.name == "kafka" { "." } else { "-" })
+        }
         None if product.name == "elasticsearch" && name.contains('.') => name.to_owned(),
         None => format!("${name}"),
     };
@@ -41,7 +43,7 @@ pub(super) fn environment(product: &Product, line: usize, name: &str, value: &st
 
 /// The settings among the words of a command, each with its line. A single word may be a whole
 /// command.
-pub(super) fn flags(words: &[(usize, String)]) -> Vec<Item> {
+pub(super) fn flags(product: &Product, words: &[(usize, String)]) -> Vec<Item> {
     let mut split = Vec::new();
     for (index, (line, word)) in words.iter().enumerate() {
         let is_script =
@@ -58,15 +60,17 @@ pub(super) fn flags(words: &[(usize, String)]) -> Vec<Item> {
         };
         let parts: Vec<_> = parts.into_iter().map(|part| (*line, part)).collect();
         if parts.len() > 1 {
-            return [assigned(&split), flags(&parts)].concat();
+            return [assigned(product, &split), flags(product, &parts)].concat();
         }
         split.extend(parts);
     }
-    assigned(&split)
+    assigned(product, &split)
 }
 
 /// `--name=value`, `--name value`, `--name`, and `name=value` behind `-c` or `--override`.
-fn assigned(words: &[(usize, String)]) -> Vec<Item> {
+fn assigned(product: &Product, words: &[(usize, String)]) -> Vec<Item> {
+    // PostgreSQL takes dashes for underscores only on its command line.
+    let own = |name: &str| name.replace('-', if product.name == "postgresql" { "_" } else { "-" });
     let mut items = Vec::new();
     let mut words = words.iter().skip_while(|(_, word)| word == "exec").enumerate().peekable();
     while let Some((index, (line, word))) = words.next() {
@@ -74,7 +78,7 @@ fn assigned(words: &[(usize, String)]) -> Vec<Item> {
         match (flag, flag.unwrap_or(word).split_once(['=', ' '])) {
             (Some("" | "override"), _) => {}
             (None, Some((name, _))) if name.starts_with("-X") => {}
-            (_, Some((name, value))) => items.push(Item::pair(*line, name, value)),
+            (_, Some((name, value))) => items.push(Item::pair(*line, &own(name), value)),
             (Some(name), None) => {
                 let values =
                     std::iter::from_fn(|| words.next_if(|(_, (_, next))| !next.starts_with('-')));
@@ -145,7 +149,7 @@ pub(super) fn inside(product: &Product, pair: &Pair) -> Option<Vec<Item>> {
     let item = |(name, value): (&str, &str)| {
         let value = percent_encoding::percent_decode_str(value.trim()).decode_utf8_lossy();
         match name.trim() {
-            "options" => flags(&[(*line, value.replace('+', " "))]),
+            "options" => flags(product, &[(*line, value.replace('+', " "))]),
             name => vec![Item::pair(*line, name, &value)],
         }
     };

@@ -3,15 +3,17 @@
 
 use std::collections::BTreeMap;
 
+use super::spelling::Value;
 use super::{
-    Format, Item, Origin, Pair, commands, lines, listings, manifests, modelled, reports, tree,
+    Format, Item, Origin, Pair, commands, flat, lines, listings, manifests, reports, resembled,
+    spelling, tree,
 };
 use crate::Product;
 
 /// Detects the format of `text`, and parses its items.
 ///
 /// # Errors
-/// If YAML is invalid.
+/// If YAML, TOML or Java's properties are invalid.
 pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> {
     let said =
         || text.lines().map(str::trim_end).filter(|it| !it.is_empty() && !it.starts_with('#'));
@@ -51,9 +53,35 @@ pub(super) fn items(product: &Product, text: &str) -> Result<Vec<Item>, String> 
     if product.file.1 == Format::Yaml && !commands::is_address(first) && !is_old || is_tree {
         return of_a_tree(product, text);
     }
-    let items = lines::items(product, text);
+    let items = match product.file.1 {
+        Format::Properties => of_properties(product, flat::properties(text)?),
+        Format::Toml if !said().all(|it| lines::is_sql(it) || it.starts_with("--")) => {
+            flat::toml(product, text)?
+        }
+        Format::Toml | Format::Assignments | Format::Sections | Format::Words | Format::Yaml => {
+            lines::items(product, text)
+        }
+    };
     // Each connection of a DRBD resource may have a protocol of its own.
     Ok(without_contradictions(product, items, |_| product.name == "drbd"))
+}
+
+/// The items of a file of properties, without those that a Kafka broker skips if it is a broker's.
+fn of_properties(product: &Product, mut items: Vec<Item>) -> Vec<Item> {
+    const OF_BROKERS: [&str; 6] =
+        ["node.id", "broker.id", "process.roles", "listeners", "log.dirs", "log.dir"];
+    let is_of_a_broker =
+        |it: &Item| matches!(it, Item::Pair(it) if OF_BROKERS.contains(&&*it.name));
+    if product.name == "kafka" && items.iter().any(is_of_a_broker) {
+        for item in &mut items {
+            if let Item::Pair(Pair { line, name, .. }) = item
+                && spelling::is_skipped_by_brokers(name)
+            {
+                *item = Item::Skipped(*line, name.clone(), "A broker skips it in its file".into());
+            }
+        }
+    }
+    items
 }
 
 /// The items in a text that the user has pasted. A single line may be written as in any file.
@@ -150,8 +178,10 @@ fn several(files: &[Pair]) -> Vec<Item> {
 
 /// The name of the modelled setting in a pair, and its value.
 fn setting(product: &Product, pair: &Pair) -> Option<(&'static str, String)> {
-    let setting = product.setting(modelled(product, &pair.name, Origin::File)?)?;
-    Some((setting.name, (setting.read)(setting, &pair.value).ok()?))
+    let setting = product.setting(resembled(product, &pair.name, Origin::File)?)?;
+    let (Value::Accepted(value) | Value::Mistaken(value)) =
+        spelling::value(product, setting, &pair.value).ok()?;
+    spelling::is_name(product, setting, &pair.name).then_some((setting.name, value))
 }
 
 /// Marks a setting's second value as not understood, in each scope for which `is_unordered` is

@@ -4,9 +4,9 @@ use super::{Format, Item};
 use crate::Product;
 
 /// The headings in `my.cnf` below which every server looks.
-const OF_EVERY_SERVER: &[&str] = &["mysqld", "server", "client-server"];
+const OF_EVERY_SERVER: &[&str] = &["mysqld", "server"];
 /// The sections that MariaDB reads and MySQL skips.
-const OF_MARIADB: &[&str] = &["mariadbd", "mariadb", "galera"];
+const OF_MARIADB: &[&str] = &["mariadbd", "mariadb", "galera", "client-server"];
 
 /// The words before a setting in a statement, such as `SET GLOBAL x = 1` or
 /// `ALTER SYSTEM SET x TO 1`.
@@ -44,6 +44,8 @@ enum Readers {
     All,
     /// Only servers of one release or with one suffix, as for `[mysqld-5.7]` and `[mysqld2]`.
     Some,
+    /// Only MariaDB, while the product is MySQL.
+    Relative,
     None,
 }
 
@@ -68,13 +70,21 @@ pub(super) fn items(product: &Product, text: &str) -> Vec<Item> {
                 items.push(item);
                 continue;
             };
-            let is_modelled = || {
-                product
-                    .setting(pair.name.trim_start_matches("loose").trim_start_matches(['_', '-']))
-                    .is_some()
+            let (name, is_modelled) =
+                (&pair.name, product.setting(without_loose(&pair.name)).is_some());
+            let skipped = match read_by {
+                Readers::Relative => {
+                    Some(format!("Only MariaDB reads [{heading}]: move it below [mysqld]"))
+                }
+                Readers::All | Readers::Some | Readers::None => {
+                    of_another_plugin(product, text, name)
+                }
             };
-            if read_by == Readers::Some && is_modelled() {
-                let name = &pair.name;
+            if let Some(why) = skipped.filter(|_| is_modelled) {
+                items.push(Item::Skipped(number, name.clone(), why));
+                continue;
+            }
+            if read_by == Readers::Some && is_modelled {
                 items.push(Item::Unread(
                     number,
                     format!("whether the server reads {name} below [{heading}]"),
@@ -90,6 +100,31 @@ pub(super) fn items(product: &Product, text: &str) -> Vec<Item> {
     items
 }
 
+/// The name without the prefix that lets MySQL start although it does not know the name.
+pub(super) fn without_loose(name: &str) -> &str {
+    name.strip_prefix("loose_").or_else(|| name.strip_prefix("loose-")).unwrap_or(name)
+}
+
+/// Why MySQL does not know `name`, if `text` loads only the plugin that has the other names.
+fn of_another_plugin(product: &Product, text: &str, name: &str) -> Option<String> {
+    let loads = |word: &str| {
+        let mut pairs = text.lines().filter_map(|line| pair(line.trim()));
+        pairs.any(|(name, value)| {
+            name.contains("plugin") && value.contains(&format!("semisync_{word}"))
+        })
+    };
+    let pairs = [("master", "source"), ("source", "master")].into_iter();
+    let mut pairs = pairs.filter(|(own, _)| product.name == "mysql" && name.contains(own));
+    let (_, other) = pairs.find(|(own, other)| !loads(own) && loads(other))?;
+    Some(format!("The settings of the loaded plugin begin with rpl_semi_sync_{other}"))
+}
+
+/// Whether a line is a statement of SQL.
+pub(super) fn is_sql(line: &str) -> bool {
+    let verb = line.split(' ').next().unwrap_or_default().to_lowercase();
+    VERBS.contains(&verb.as_str()) || ["select", "change"].contains(&verb.as_str())
+}
+
 fn readers(product: &Product, heading: &str) -> Readers {
     let heading = heading.to_lowercase();
     let is_mysql = ["mysql", "group-replication"].contains(&product.name);
@@ -101,6 +136,8 @@ fn readers(product: &Product, heading: &str) -> Readers {
     };
     if OF_EVERY_SERVER.contains(&&*heading) || !is_mysql && OF_MARIADB.contains(&&*heading) {
         Readers::All
+    } else if OF_MARIADB.iter().any(|it| is_mysql && heading.starts_with(it)) {
+        Readers::Relative
     } else if headings()
         .filter_map(|known| heading.strip_prefix(known))
         .any(|rest| rest.is_empty() || is_suffix(rest))
@@ -113,8 +150,7 @@ fn readers(product: &Product, heading: &str) -> Readers {
 
 /// The items of an assignment, or of the SQL statements in one line.
 pub(super) fn statements(product: &Product, number: usize, line: &str) -> Vec<Item> {
-    let verb = line.split(' ').next().unwrap_or_default().to_lowercase();
-    let is_sql = VERBS.contains(&verb.as_str()) || ["select", "change"].contains(&verb.as_str());
+    let is_sql = is_sql(line);
     let start =
         line.split_at_checked(CHANGE.len()).filter(|(start, _)| start.eq_ignore_ascii_case(CHANGE));
     let line = start.map_or(line, |(_, options)| options);
@@ -138,7 +174,11 @@ pub(super) fn statements(product: &Product, number: usize, line: &str) -> Vec<It
         // Only `my.cnf` and flags switch on by a name alone.
         let is_empty =
             name == part && product.file.1 != Format::Sections && !name.starts_with("--");
-        items.push(Item::pair(number, name, if is_empty { "" } else { &value }));
+        // SQL ignores the case of names, and MySQL may write their scope as in `@@global.name`.
+        let own =
+            name.strip_prefix("@@").map_or(name, |it| it.split_once('.').map_or(it, |it| it.1));
+        let known = if is_sql { own.to_lowercase() } else { name.to_owned() };
+        items.push(Item::pair(number, &known, if is_empty { "" } else { &value }));
         let quoted = part.find(['\'', '"']).map(|at| self::value(&part[at..]));
         let rest = quoted.filter(|(text, _)| *text == value).map_or("", |(_, rest)| rest);
         // Redis has values of several words, but none with an equals sign after a quoted one.

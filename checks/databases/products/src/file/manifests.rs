@@ -3,7 +3,7 @@
 //! apart from those of the others, in a group called a scope.
 
 use super::tree::Leaf;
-use super::{Item, Origin, Pair, commands, lines, modelled};
+use super::{Item, Origin, Pair, commands, lines, resembled, spelling};
 use crate::Product;
 
 /// The endings of mounted files that may change a server's settings.
@@ -104,8 +104,16 @@ pub(super) fn terraform(product: &Product, text: &str) -> Option<Vec<Item>> {
 
 /// The modelled ones of `pairs`, in a scope of their own.
 fn scoped(product: &Product, scope: &str, pairs: impl Iterator<Item = Pair>) -> Vec<Item> {
-    let own = pairs.filter(|it| modelled(product, &it.name, Origin::File).is_some());
-    let mut items: Vec<_> = own.map(Item::Pair).collect();
+    // Each operator has its own fields above the server's settings.
+    let own = |pair: Pair| {
+        let ends = pair.name.match_indices('.').map(|(at, _)| &pair.name[at + 1..]);
+        let mut names = std::iter::once(&*pair.name).chain(ends);
+        let end = resembled(product, &pair.name, Origin::File)?;
+        let setting = product.setting(end)?;
+        let name = names.find(|it| spelling::is_name(product, setting, it)).unwrap_or(end);
+        Some(Item::pair(pair.line, name, &pair.value))
+    };
+    let mut items: Vec<_> = pairs.filter_map(own).collect();
     items.splice(..0, (!items.is_empty()).then(|| Item::Scope(scope.to_owned())));
     items
 }
@@ -193,6 +201,6 @@ fn server(product: &Product, leaves: &[Leaf]) -> Vec<Item> {
             _ => {}
         }
     }
-    items.extend(commands::flags(&words));
+    items.extend(commands::flags(product, &words));
     items
 }

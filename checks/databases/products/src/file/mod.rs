@@ -2,6 +2,7 @@
 //! PostgreSQL, from them.
 
 mod commands;
+mod flat;
 mod foreign;
 mod forms;
 mod harmless;
@@ -11,6 +12,7 @@ mod listings;
 mod manifests;
 mod reports;
 mod role;
+mod spelling;
 #[cfg(test)]
 mod tests;
 mod tree;
@@ -20,12 +22,17 @@ pub use lines::pasted;
 pub use {foreign::foreign_format, listings::names_a_standby, role::Role};
 
 use super::{Product, Setting};
+use spelling::Value;
 
 /// How a configuration file is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// `name = value`, one a line: PostgreSQL, properties, ini.
+    /// `name = value`, one a line: PostgreSQL, ini.
     Assignments,
+    /// Java's properties: Kafka, ZooKeeper.
+    Properties,
+    /// TOML.
+    Toml,
     /// Settings below headings such as `[mysqld]`. A server reads only its own sections.
     Sections,
     /// `name value`, also in braces and before semicolons: Redis, DRBD, NATS.
@@ -50,6 +57,8 @@ enum Item {
     Release(String),
     /// Something that may hold settings, with its line.
     Unread(usize, String),
+    /// A setting that the server skips at this line, with its name and the reason.
+    Skipped(usize, String, String),
     /// A fact that a running server reports, with its line and its value.
     Fact(usize, &'static str, String),
     Implied(Implication),
@@ -67,7 +76,9 @@ impl Item {
 
     /// Adds `lines` to the item's line number, for text that is embedded in a larger file.
     fn below(mut self, lines: usize) -> Self {
-        if let Self::Pair(Pair { line, .. }) | Self::Unread(line, _) = &mut self {
+        if let Self::Pair(Pair { line, .. }) | Self::Unread(line, _) | Self::Skipped(line, ..) =
+            &mut self
+        {
             *line += lines;
         }
         self
@@ -95,6 +106,8 @@ pub enum Statement {
     Harmless,
     /// Any other, as its line and its name.
     NotUnderstood(usize, String),
+    /// The line of the statement before is a near miss. This sentence has the right spelling.
+    NearMiss(usize, String),
     /// Another file, or the files of a folder, count at this place.
     Include {
         /// The path as the file spells it.
@@ -204,6 +217,10 @@ fn classified(
             }
             Item::Release(release) => statements.push(Statement::Release(release)),
             Item::Unread(line, what) => statements.push(Statement::NotUnderstood(line, what)),
+            Item::Skipped(line, name, why) => {
+                let why = Statement::NearMiss(line, format!("{name} has no effect here. {why}."));
+                statements.extend([Statement::NotUnderstood(line, name), why]);
+            }
             Item::Fact(line, name, value) => {
                 let mut facts = product.common_facts().chain(product.settings);
                 statements.push(match facts.find(|fact| fact.name == name) {
@@ -235,6 +252,7 @@ fn in_a_manifest(statement: Statement) -> Option<Statement> {
         | Statement::Scope(_)
         | Statement::Release(_)
         | Statement::Skipped(..)
+        | Statement::NearMiss(..)
         | Statement::Implied(_)
         | Statement::OnlyAtCreation
         | Statement::Report => Some(statement),
@@ -247,7 +265,7 @@ fn statement(
     Pair { line, name, value }: Pair,
     origin: Origin,
 ) -> Result<Vec<Statement>, String> {
-    let name = name.strip_prefix("loose_").or_else(|| name.strip_prefix("loose-")).unwrap_or(&name);
+    let name = if product.is_of_mysql() { lines::without_loose(&name) } else { &name };
     if ["include", "include_dir", "include_if_exists", "includedir"]
         .contains(&name.trim_start_matches('!'))
     {
@@ -266,23 +284,49 @@ fn statement(
         return Ok(vec![Statement::Harmless]);
     }
     let is_template = value.contains("${") || value.contains("{{") || value.contains("$(");
-    let Some(known) = modelled(product, name, origin).filter(|_| !is_template) else {
-        return Ok(vec![Statement::NotUnderstood(line, name.to_owned())]);
+    let unknown = || Statement::NotUnderstood(line, name.to_owned());
+    let Some(known) = resembled(product, name, origin).filter(|_| !is_template) else {
+        return Ok(vec![unknown()]);
     };
-    // ZooKeeper stops syncing for this one word.
-    let value = if name.ends_with("forceSync") && value != "no" { "yes" } else { &value };
+    let server = product.words.name;
     let found = |setting: &'static Setting| {
-        let value = (setting.read)(setting, value)
-            .map_err(|valid| format!("line {line}: {name} = {value}: valid is {valid}"))?;
-        Ok(Statement::Modelled(Found { line, setting, value }))
+        let modelled = |value| Statement::Modelled(Found { line, setting, value });
+        let near_miss = |why| vec![unknown(), Statement::NearMiss(line, why)];
+        if origin == Origin::File && !spelling::is_name(product, setting, name) {
+            let right = spelling::usual_name(product, setting);
+            return Ok(near_miss(format!("{server} does not take {name} for {right}.")));
+        }
+        let read = match origin {
+            Origin::User if setting.name != "force-sync" => {
+                let lenient = (setting.read)(setting, &value).map(Value::Accepted);
+                lenient.or_else(|valid| match spelling::value(product, setting, &value) {
+                    Ok(accepted @ Value::Accepted(_)) => Ok(accepted),
+                    Ok(Value::Mistaken(_)) | Err(_) => Err(valid),
+                })
+            }
+            Origin::User | Origin::File => spelling::value(product, setting, &value),
+        };
+        match read.map_err(|valid| format!("line {line}: {name} = {value}: valid is {valid}"))? {
+            Value::Accepted(value) => Ok(vec![modelled(value)]),
+            Value::Mistaken(taken) => {
+                let valid = setting.choices.join(", ");
+                let why =
+                    format!("{server} takes this value of {name} for {taken}. Valid is {valid}.");
+                Ok(near_miss(why).into_iter().chain([modelled(taken)]).collect())
+            }
+        }
     };
     // `CONSISTENCY SERIAL` is a level of reads alone.
     let mut all: Vec<Result<_, String>> = product.called(known).map(found).collect();
     if all.iter().any(Result::is_ok) {
         all.retain(Result::is_ok);
     }
-    all.extend(name.contains("bootstrap.dcs.").then_some(Ok(Statement::OnlyAtCreation)));
-    all.into_iter().collect()
+    let mut all = all.into_iter().collect::<Result<Vec<_>, _>>()?.concat();
+    let is_modelled = matches!(all.last(), Some(Statement::Modelled(_)));
+    all.extend(
+        (is_modelled && name.contains("bootstrap.dcs.")).then_some(Statement::OnlyAtCreation),
+    );
+    Ok(all)
 }
 
 /// Whether a value goes on with a modelled setting, as `100 fsync=off` does.
@@ -292,22 +336,21 @@ fn hides_a_setting(product: &Product, value: &str) -> bool {
     names.any(|name| product.setting(name.strip_prefix("-c").unwrap_or(name)).is_some())
 }
 
-/// The end of `name` that names a setting. In a tree, the last name counts, or the last ones.
-fn modelled<'a>(product: &Product, name: &'a str, origin: Origin) -> Option<&'a str> {
+/// The end of `name` that resembles a setting. In a tree, the last name counts, or the last ones.
+fn resembled<'a>(product: &Product, name: &'a str, origin: Origin) -> Option<&'a str> {
     let ends = name.match_indices('.').map(|(at, _)| &name[at + 1..]);
     let counts = |end: &&str| {
         let above = &name[..name.len() - end.len()];
         let Some(setting) = product.setting(end) else { return false };
         let is_at_its_level = match (product.name, setting.name) {
             ("patroni", "synchronous-commit" | "fsync") => {
-                above.ends_with("postgresql.parameters.")
-                    || above.is_empty() && origin == Origin::User
+                above.ends_with("postgresql.parameters.") || above.is_empty()
             }
-            // MariaDB has the names with "master" alone, and skips others behind `loose_`.
-            ("mariadb", _) if end.contains("source") => origin == Origin::User,
             ("patroni", _) => ["", "bootstrap.dcs."].contains(&above),
             // Other topics have factors of their own, such as config.storage.replication.factor.
             ("kafka", "replication-factor") => above.is_empty(),
+            // These are settings of extensions, such as pglogical.synchronous_commit.
+            ("postgresql", _) if origin == Origin::User => above.is_empty(),
             _ => true,
         };
         is_at_its_level

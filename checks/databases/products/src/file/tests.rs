@@ -28,6 +28,7 @@ fn read(product: &Product, text: &str) -> Result<Content, String> {
             | Statement::Stated(_)
             | Statement::Manifest
             | Statement::Skipped(..)
+            | Statement::NearMiss(..)
             | Statement::Implied(_)
             | Statement::OnlyAtCreation
             | Statement::Report => {}
@@ -263,5 +264,107 @@ fn a_manifest_shows_what_is_dangerous_and_skips_the_rest() {
         let all = statements(find("postgresql").expect("it is known"), text).expect(text);
         assert!(matches!(all[0], Statement::Manifest), "{all:?}");
         assert_eq!(found("postgresql", text), ["fsync = off"], "{text}");
+    }
+}
+
+#[test]
+fn a_near_miss_in_a_file_is_not_understood_and_gets_the_right_spelling() {
+    let broker = |line: &str| format!("node.id=1\n{line}");
+    let plugin = |line: &str| format!("plugin_load_add = semisync_source.so\n{line}");
+    for (product, text, right, settings) in [
+        ("kafka", broker("min.in.sync.replicas=2"), "min.insync.replicas", &[][..]),
+        ("kafka", broker("min_insync_replicas=2"), "min.insync.replicas", &[]),
+        ("kafka", broker("Min.Insync.Replicas=2"), "min.insync.replicas", &[]),
+        ("kafka", broker("topic.min.insync.replicas=2"), "min.insync.replicas", &[]),
+        ("kafka", broker("flush.messages=1"), "A broker skips it", &[]),
+        ("zookeeper", "tickTime=1\nFORCESYNC=no".into(), "forceSync", &[]),
+        ("zookeeper", "tickTime=1\nzookeeper.forceSync=no".into(), "forceSync", &[]),
+        ("postgresql", "\npglogical.synchronous_commit = on".into(), "for synchronous_commit", &[]),
+        ("postgresql", "\nsynchronous-commit = on".into(), "synchronous_commit", &[]),
+        ("patroni", "ttl: 30\nsynchronous-mode: true".into(), "synchronous_mode", &[]),
+        ("patroni", "ttl: 30\nsynchronous_mode: y".into(), "true", &["synchronous_mode: false"]),
+        (
+            "patroni",
+            "\nbootstrap: {postgresql: {parameters: {fsync: on}}}".into(),
+            "for postgresql",
+            &[],
+        ),
+        ("redis", "\nappend_only yes".into(), "appendonly", &[]),
+        ("etcd", "\nunsafe_no_fsync: true".into(), "unsafe-no-fsync", &[]),
+        ("cassandra", "\ncommitLogSync: batch".into(), "commitlog_sync", &[]),
+        ("tikv", "[server]\nsync-log = true".into(), "raftstore.sync-log", &[]),
+        ("mysql", "[client-server]\nsync_binlog = 1".into(), "[mysqld]", &[]),
+        ("mysql", "\nsyncbinlog = 1".into(), "sync_binlog", &[]),
+        ("mysql", plugin("loose_rpl_semi_sync_master_enabled = ON"), "rpl_semi_sync_source", &[]),
+        ("mysql", plugin("relay_log_recovery = yes"), "OFF, ON", &["relay_log_recovery = OFF"]),
+    ] {
+        let all = statements(find(product).expect(product), &text).expect(&text);
+        let is_named = |it: &[Statement]| matches!(it, [Statement::NotUnderstood(2, _), Statement::NearMiss(2, why)] if why.contains(right));
+        assert!(all.windows(2).any(is_named), "{text}: {all:?}");
+        assert_eq!(found(product, &text), settings, "{text}");
+    }
+    assert_eq!(in_pasted("kafka", "Min_InSync_Replicas=2").0, ["min.insync.replicas=2"]);
+}
+
+#[test]
+fn a_value_is_read_as_its_server_reads_it() {
+    for (product, text, meant) in [
+        ("postgresql", "fsync = of", Some("fsync = off")),
+        ("postgresql", "FSYNC = Tr", Some("fsync = on")),
+        ("postgresql", "fsync = o", None),
+        ("postgresql", "fsync = enabled", None),
+        ("postgresql", "synchronous_commit = remote-apply", None),
+        ("postgresql", "synchronous_commit = y", None),
+        ("mysql", "innodb_flush_log_at_trx_commit = 3", Some("innodb_flush_log_at_trx_commit = 2")),
+        (
+            "mariadb",
+            "innodb_flush_log_at_trx_commit = 3",
+            Some("innodb_flush_log_at_trx_commit = 1"),
+        ),
+        (
+            "mysql",
+            "rpl_semi_sync_source_timeout = 4G",
+            Some("rpl_semi_sync_source_timeout = 4294967296"),
+        ),
+        ("mysql", "rpl_semi_sync_source_timeout = 2d", None),
+        ("mysql", "rpl_semi_sync_source_timeout = never", None),
+        (
+            "mariadb",
+            "rpl_semi_sync_master_wait_point = 0",
+            Some("rpl_semi_sync_master_wait_point = AFTER_SYNC"),
+        ),
+        ("mysql", "SET @@GLOBAL.sync_binlog = 1;", Some("sync_binlog = 1")),
+        ("redis", "appendonly on", None),
+        ("kafka", "# C:\\users\nmin.insync.replicas=2", Some("min.insync.replicas=2")),
+        ("kafka", "min.insync.\\\n  replicas : 2", Some("min.insync.replicas=2")),
+        ("kafka", "min.insync.replicas=2 # two", None),
+        ("kafka", "log.flush.interval.messages=true", None),
+        ("kafka", "unclean.leader.election.enable=no", None),
+        ("zookeeper", "forceSync=no # fast", Some("forceSync=yes")),
+        ("tikv", "raftstore = { sync-log = false }", Some("raftstore.sync-log = false")),
+    ] {
+        let read = read(find(product).expect(product), text).ok();
+        let read = read.map(|it| it.found[0].setting.written(&it.found[0].value));
+        assert_eq!(read.as_deref(), meant, "{text}");
+    }
+}
+
+#[test]
+fn every_setting_is_read_as_it_is_written() {
+    for product in crate::PRODUCTS {
+        for setting in product.settings.iter().filter(|it| !it.line.is_empty()) {
+            let name = super::spelling::usual_name(product, setting);
+            assert!(
+                product.setting(name.rsplit("parameters.").next().unwrap_or(&name)).is_some(),
+                "{name}"
+            );
+            for choice in setting.choices.iter().chain([&setting.usual]) {
+                let read = super::spelling::value(product, setting, choice);
+                assert!(
+                    matches!(read, Ok(super::Value::Accepted(it)) if it == *choice),
+                    "{name}: {choice}"
+                );
+            }
+        }
     }
 }

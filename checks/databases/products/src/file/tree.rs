@@ -28,16 +28,16 @@ pub(super) fn pairs(text: &str) -> Result<Vec<Pair>, String> {
     Ok(leaves(text)?.iter().map(|leaf| leaf.pair(0)).collect())
 }
 
-#[cfg(not(feature = "yaml"))]
+#[cfg(not(feature = "parsers"))]
 pub(super) fn leaves(_: &str) -> Result<Vec<Leaf>, String> {
-    Err("this program is built without the feature \"yaml\"".to_owned())
+    Err("this program is built without the feature \"parsers\"".to_owned())
 }
 
 /// The scalars in `text`, with aliases replaced.
 ///
 /// # Errors
 /// If this is no YAML, with the line.
-#[cfg(feature = "yaml")]
+#[cfg(feature = "parsers")]
 pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
     use saphyr_parser::Event;
 
@@ -89,7 +89,7 @@ pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
 
 /// The events of the parser. Compose and kubectl take any indentation between brackets, and the
 /// standard does not: so such a line is indented until it is taken.
-#[cfg(feature = "yaml")]
+#[cfg(feature = "parsers")]
 fn events(text: &str) -> Result<Vec<(saphyr_parser::Event<'static>, saphyr_parser::Span)>, String> {
     let mut lines: Vec<String> = text.lines().map(|line| format!("{line}\n")).collect();
     let mut tries = 0..200;
@@ -116,7 +116,7 @@ fn events(text: &str) -> Result<Vec<(saphyr_parser::Event<'static>, saphyr_parse
 }
 
 /// A mapping or a sequence that is being read.
-#[cfg(feature = "yaml")]
+#[cfg(feature = "parsers")]
 #[derive(Default)]
 struct Open {
     anchor: usize,
@@ -131,7 +131,7 @@ struct Open {
     names: std::collections::BTreeSet<String>,
 }
 
-#[cfg(feature = "yaml")]
+#[cfg(feature = "parsers")]
 impl Open {
     /// Takes the next name or value.
     fn take(&mut self, mut read: Vec<Leaf>) {

@@ -5,15 +5,17 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::time::Duration;
 
+use holdfast_cluster::Address;
 use holdfast_cluster::invariants::INTERSECTION;
-use holdfast_cluster::{Address, Verdict};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::GivenUp;
 use holdfast_products::Promise;
 
 use super::{DURABILITY, Report, is_on_paper};
+use crate::answer::Answer as Told;
 use crate::ask::Answer;
 use crate::catalog::program;
+use crate::command::ask::judge::flags_of;
 use crate::command::ask::names::printed;
 use crate::command::ask::placeholders::quoted;
 use crate::command::ask::product::ACCEPT;
@@ -24,7 +26,7 @@ use crate::error::Failure;
 use crate::family::Setting;
 use crate::report::{Tone, happened, styled, terminal_width, wrap};
 use crate::units::{seconds, thousands};
-use crate::verdict::{Finding, Statement, Status};
+use crate::verdict::{Statement, Status};
 use holdfast_ask::advice::Cure;
 use holdfast_ask::safeguards::sizes_in;
 
@@ -39,15 +41,6 @@ const LAST_STEPS: usize = 4;
 
 /// The number of settings that are named as not understood.
 const MOST_UNKNOWN: usize = 12;
-
-/// The verdict on one guarantee.
-enum Told {
-    Kept,
-    Broken,
-    /// No client could put it to the test, because something never happens.
-    Untested(String),
-    Open,
-}
 
 pub(super) fn write(
     report: &Report<'_>,
@@ -68,24 +61,15 @@ pub(super) fn write(
     let mut cured = None;
     for name in report.printed().iter().filter(|name| report.decision.judges(name)) {
         let Some(statement) = report.statement(name) else { continue };
-        match (told(report, find(name), name), find(name)) {
-            (Told::Kept, _) if report.misses_lost_writes(name) => is_missed = true,
-            _ if report.depends_on_gaps(name) => {
-                if !is_lost && !std::mem::replace(&mut has_gaps, true) {
-                    depends(report, &statement, find(name), out)?;
-                }
-            }
-            (Told::Kept, _) if report.is_withheld(name) => {
-                let whether = lowered(&report.says(&statement, true));
-                put(out, Tone::Open, &format!("Not decided: whether {whether}."))?;
-            }
-            (Told::Kept, _) => {
+        match (report.answer(name), find(name)) {
+            (Told::Proved | Told::Holds, _) => {
                 let said = report.says(&statement, true);
                 let is_first = !std::mem::replace(&mut has_yes, true);
                 let said = if is_first { report.words.of_design(said) } else { said };
                 yes(report, name, &said, out)?;
             }
-            (Told::Broken, Some(answer)) => {
+            (Told::Fails(_), answer) => {
+                let answer = answer.expect("a violation is one of the answers");
                 put(out, Tone::Bad, &format!("{}.", broken(report, answer)))?;
                 if !std::mem::replace(&mut has_told_story, true) {
                     if is_lost {
@@ -96,15 +80,26 @@ pub(super) fn write(
                     story(report, answer, out)?;
                 }
             }
-            (Told::Untested(why), _) => {
-                let said =
-                    format!("Nothing is known about the guarantee \"{name}\", because {why}.");
-                put(out, Tone::Bad, &said)?;
+            (Told::Undecided, _)
+                if report.decision.holds(name) && report.misses_lost_writes(name) =>
+            {
+                is_missed = true;
             }
-            (Told::Open, _) if report.decision.ended_early() => is_missed = true,
-            (Told::Open | Told::Broken, _) => open(report, &statement, out)?,
+            (Told::Undecided, answer) if report.depends_on_gaps(name) => {
+                if !is_lost && !std::mem::replace(&mut has_gaps, true) {
+                    depends(report, &statement, answer, out)?;
+                }
+            }
+            (Told::Undecided, _)
+                if report.decision.ended_early()
+                    && (report.decision.is_open(name) || report.decision.cited(name).is_some()) =>
+            {
+                is_missed = true;
+            }
+            (Told::Undecided, answer) => open(report, &statement, answer, out)?,
         }
     }
+    other_faults(report, out)?;
     unchecked(report, out)?;
     if is_missed {
         put(out, Tone::Bad, "Later reads miss what was lost.")?;
@@ -120,16 +115,23 @@ pub(super) fn write(
     if has_gaps { ask_again(report, out) } else { Ok(()) }
 }
 
-/// Prints that the guarantee `name` holds, and the faults outside the question that can violate it.
-fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Result<(), Failure> {
-    if let Some(GivenUp { setting, scenario, when, .. }) = report.given_up(name) {
-        let when = if when.is_empty() { "other faults occur" } else { when };
+/// Prints each limit once that takes a *yes* away under other faults.
+fn other_faults(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
+    let mut settings = BTreeSet::new();
+    let limits = report.printed().into_iter().filter_map(|name| report.given_up(name));
+    for GivenUp { setting, scenario, when, .. } in limits.filter(|it| settings.insert(it.setting)) {
+        let risk = if when.is_empty() { String::new() } else { format!(": {when}") };
         let said = format!(
-            "{said} in the explored cases, but the setting {setting} gives that up if {when}. `{} explain {scenario}` shows how.",
+            "Under other faults, the setting {setting} is a risk{risk}. See `{} explain {scenario}`.",
             program()
         );
-        return put(out, Tone::Open, &said);
+        put(out, Tone::Open, &said)?;
     }
+    Ok(())
+}
+
+/// Prints that the guarantee `name` holds, and what that assumes.
+fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Result<(), Failure> {
     put(out, Tone::Good, &format!("{said}."))?;
     let of_writes = [DURABILITY, Promise::Kept.property(report.family.name)];
     let is_of_writes = of_writes.contains(&name);
@@ -152,11 +154,14 @@ fn unchecked(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     if let Some(bug) = kept.find_map(|name| report.known_bug(name)) {
         put(out, Tone::Open, &format!("{bug} To ask only about the design, add --{ACCEPT}."))?;
     }
-    if !report.asked.iter().any(|name| report.decision.judges(name)) {
-        let said = format!(
-            "Not decided: none of the explored scenarios checks {}.",
-            report.asked.join(", ")
-        );
+    let is_unchecked = |name: &&str| !report.decision.judges(name);
+    let mut unchecked = Vec::from_iter(report.counted().filter(is_unchecked));
+    if report.counted().next().is_none() {
+        unchecked = report.asked.to_vec();
+    }
+    if !unchecked.is_empty() {
+        let said =
+            format!("Not decided: none of the explored scenarios checks {}.", unchecked.join(", "));
         put(out, Tone::Open, &said)?;
     }
     Ok(())
@@ -199,7 +204,7 @@ fn deciding(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
 /// Explains an exit code that differs from the one for a product's answer about writes.
 fn exit_code(report: &Report<'_>, status: Status, out: &mut dyn Write) -> Result<(), Failure> {
     let kept = Promise::Kept.property(report.family.name);
-    let is_yes = report.decision.holds(kept) && !report.is_withheld(kept);
+    let is_yes = report.answer(kept).is_yes();
     let is_asked = report.words.product.is_some() && report.asked.contains(&kept);
     let differs = if is_yes {
         status != Status::Fine
@@ -334,25 +339,13 @@ fn ask_again(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     Ok(writeln!(out, "  {}", gaps.command)?)
 }
 
-fn told(report: &Report<'_>, answer: Option<&Answer<'_>>, name: &str) -> Told {
-    if report.decision.holds(name) {
-        return Told::Kept;
-    }
-    let Some(answer) = answer else { return Told::Open };
-    match answer.judged.finding {
-        Finding::Decided(Verdict::Violated { .. }) => Told::Broken,
-        _ if report.decision.is_open(name) => Told::Open,
-        Finding::Decided(Verdict::Holds) if answer.is_not_asked() => {
-            Told::Untested("no client sends a request that could violate it".to_owned())
-        }
-        Finding::Decided(Verdict::Holds) if answer.is_vacuous() => {
-            let never = match answer.needs.first() {
-                Some(&"an-update-is-acknowledged") => "no write is ever acknowledged",
-                Some(_) | None => "no read is ever answered",
-            };
-            Told::Untested(never.to_owned())
-        }
-        Finding::Decided(_) | Finding::ReachedIn(_) | Finding::Undecided => Told::Open,
+/// Why no search has exercised a property, if that is so.
+fn untested(answer: &Answer<'_>) -> Option<&'static str> {
+    match answer.needs.first() {
+        _ if answer.is_not_asked() => Some("no client sends a request that could violate it"),
+        _ if !answer.is_vacuous() => None,
+        Some(&"an-update-is-acknowledged") => Some("no write is ever acknowledged"),
+        Some(_) | None => Some("no read is ever answered"),
     }
 }
 
@@ -424,8 +417,19 @@ fn story(report: &Report<'_>, answer: &Answer<'_>, out: &mut dyn Write) -> Resul
 }
 
 /// Prints that a guarantee is not decided, and what is missing.
-fn open(report: &Report<'_>, statement: &Statement, out: &mut dyn Write) -> Result<(), Failure> {
-    let missing: Vec<_> = report.decision.missing(statement.name).collect();
+fn open(
+    report: &Report<'_>,
+    statement: &Statement,
+    answer: Option<&Answer<'_>>,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let name = statement.name;
+    let missing: Vec<_> = report.decision.missing(name).collect();
+    let is_tested = report.decision.holds(name) || !missing.is_empty();
+    if let Some(why) = answer.filter(|_| !is_tested).and_then(untested) {
+        let said = format!("Nothing is known about the guarantee \"{name}\", because {why}.");
+        return put(out, Tone::Open, &said);
+    }
     let whether = report.says(statement, true);
     put(out, Tone::Open, &format!("Not decided: whether {}.", lowered(&whether)))?;
     if let Some((world, cause)) = missing.first() {
@@ -438,7 +442,20 @@ fn open(report: &Report<'_>, statement: &Statement, out: &mut dyn Write) -> Resu
         );
         put(out, Tone::Quiet, &said)?;
     }
-    Ok(())
+    let cited = report.decision.cited(name);
+    let Some(entry) = report.family.entries().find(|it| Some(it.name) == cited) else {
+        return Ok(());
+    };
+    let flags =
+        flags_of(entry).into_iter().filter(|it| !report.configuration.settings().contains(it));
+    let flags = Vec::from_iter(flags.flat_map(|it| it.words())).join(" ");
+    let differences = if flags.is_empty() { String::new() } else { format!(" It has {flags}.") };
+    let said = format!(
+        "Such settings can violate it, but these searches were too small to show that. See `{} explain {}`.{differences}",
+        program(),
+        entry.name
+    );
+    put(out, Tone::Open, &said)
 }
 
 /// Turns a sentence into a clause. Product names keep their capitals.
@@ -480,7 +497,7 @@ fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failur
 fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let decision = report.decision;
     proofs(report, out)?;
-    let is_kept = report.asked.iter().all(|name| decision.holds(name) && !report.is_withheld(name));
+    let is_kept = report.asked.iter().all(|name| report.answer(name).is_yes());
     let ways = decision.ways().len();
     let (states, time) = decision.found().fold((0, Duration::ZERO), |(states, time), (_, of)| {
         (states + of.exploration.states, time + of.exploration.time)
@@ -516,13 +533,10 @@ fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
 fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let decision = report.decision;
     let printed = report.printed();
-    let kept: Vec<_> = printed
-        .iter()
-        .filter(|name| decision.holds(name) && report.known_bug(name).is_none())
-        .collect();
-    let proved: Vec<_> = kept.iter().filter(|name| decision.theorem(name).is_some()).collect();
+    let kept: Vec<_> = printed.iter().filter(|name| report.answer(name).is_yes()).collect();
+    let proved: Vec<_> = kept.iter().filter(|name| report.answer(name) == Told::Proved).collect();
     let theorems: BTreeSet<_> = proved.iter().filter_map(|name| decision.theorem(name)).collect();
-    if theorems.is_empty() || report.unknown.matters() {
+    if theorems.is_empty() {
         return Ok(());
     }
     let what = if proved.len() == printed.len() {

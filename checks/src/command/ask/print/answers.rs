@@ -4,6 +4,8 @@ use std::io::Write;
 
 use holdfast_cluster::Verdict;
 
+use super::Report;
+use crate::answer::Answer as Told;
 use crate::ask::Answer;
 use crate::error::Failure;
 use crate::explore::End;
@@ -11,12 +13,30 @@ use crate::report::{Tone, steps, styled};
 use crate::verdict::{Finding, Statement, Status};
 use holdfast_ask::Decision;
 
-pub(super) fn table(answers: &[Answer<'_>], out: &mut dyn Write) -> Result<(), Failure> {
-    let width = answers.iter().map(|answer| answer.name().len()).max().unwrap_or_default();
+pub(super) fn table(
+    report: &Report<'_>,
+    answers: &[Answer<'_>],
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
+    let mut proved = report.asked.to_vec();
+    proved.retain(|name| {
+        report.answer(name) == Told::Proved && answers.iter().all(|it| it.name() != *name)
+    });
+    let widths = answers.iter().map(|it| it.name().len()).chain(proved.iter().map(|it| it.len()));
+    let width = widths.max().unwrap_or_default();
+    for name in proved {
+        writeln!(out, "{name:width$}  {}", styled(Tone::Good, "proved"))?;
+    }
     for answer @ Answer { found_in, .. } in answers {
-        let is_quiet = answer.status() == Status::Fine && answer.is_not_asked();
-        let tone = if is_quiet { Tone::Quiet } else { Tone::of(answer.status()) };
-        let finding = styled(tone, &format!("{:21}", answer.words()));
+        let Statement { name, kind, .. } = answer.judged.statement;
+        let (tone, words) = match answer.status() {
+            Status::Fine if answer.is_not_asked() => (Tone::Quiet, answer.words()),
+            Status::Fine if kind.is_promise() && !report.answer(name).is_yes() => {
+                (Tone::Open, Finding::Undecided.to_string())
+            }
+            status => (Tone::of(status), answer.words()),
+        };
+        let finding = styled(tone, &format!("{words:21}"));
         let place = match found_in.len() {
             0..=2 => found_in.join(", "),
             many => format!("in {many} workloads"),

@@ -7,6 +7,7 @@ use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
 use super::{Report, is_on_paper};
+use crate::answer::Answer as Told;
 use crate::ask::Answer;
 use crate::command::ask::basis::Basis;
 use crate::command::ask::deciding::Deciding;
@@ -44,7 +45,7 @@ pub(super) fn write(
         let recipe = cure.recipe.map(|recipe| recipe.to_string());
         json!({ "change": cure.written, "costs": cure.costs, "recipe": recipe })
     });
-    let is_proved = |name: &&&str| report.decision.theorem(name).is_some();
+    let is_proved = |name: &&&str| report.answer(name) == Told::Proved;
     let on_paper = report.asked.iter().filter(is_proved).filter(|name| is_on_paper(name));
     let given_up = report.asked.iter().filter_map(|name| {
         let it = report.given_up(name)?;
@@ -77,10 +78,18 @@ pub(super) fn write(
     Ok(writeln!(out)?)
 }
 
+fn found(answer: Told) -> Value {
+    finding(match answer {
+        Told::Proved | Told::Holds => Finding::Decided(Verdict::Holds),
+        Told::Fails(steps) => Finding::Decided(Verdict::Violated { steps }),
+        Told::Undecided => Finding::Undecided,
+    })
+}
+
 /// The property called `name`, if a theorem decides it. It has the fields of an explored one.
 fn proved(report: &Report<'_>, name: &str) -> Option<Value> {
     let (theorem, statement) = (report.decision.theorem(name)?, report.statement(name)?);
-    let is_decided = !report.is_withheld(name);
+    let is_decided = report.answer(name).is_yes();
     Some(json!({
         "property": statement.name,
         "sentence": statement.sentence,
@@ -88,7 +97,7 @@ fn proved(report: &Report<'_>, name: &str) -> Option<Value> {
         "what_happened": null,
         "only_read_modify_write": false,
         "about": report.subject(&statement).name(),
-        "found": finding(if is_decided { Finding::Decided(Verdict::Holds) } else { Finding::Undecided }),
+        "found": found(report.answer(name)),
         "proved_by": is_decided.then_some(theorem),
         "worlds": [],
         "trace": null,
@@ -98,17 +107,21 @@ fn proved(report: &Report<'_>, name: &str) -> Option<Value> {
 fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
     let judged = answer.judged;
     let statement = &judged.statement;
-    let is_untested = answer.is_vacuous() || answer.is_not_asked();
-    let is_open = report.decision.is_open(statement.name) || report.is_withheld(statement.name);
-    let depends = statement.kind != Kind::Witness && report.depends_on_gaps(statement.name);
-    let found = match judged.finding {
-        _ if depends => finding(Finding::Undecided),
-        Finding::Decided(Verdict::Holds) if is_open => finding(Finding::Undecided),
-        Finding::Decided(Verdict::Holds) if is_untested => json!({ "verdict": "not-tested" }),
-        decided => finding(decided),
+    let told_of = report.answer(statement.name);
+    // Witnesses and read-modify-write operations have findings, but no answers.
+    let is_finding = statement.kind == Kind::Witness
+        || answer.is_of_modifying && !report.depends_on_gaps(statement.name);
+    let is_untested = (answer.is_vacuous() || answer.is_not_asked())
+        && !report.decision.is_open(statement.name)
+        && !report.is_withheld(statement.name);
+    let found = match told_of {
+        _ if is_finding => finding(judged.finding),
+        Told::Undecided if is_untested => json!({ "verdict": "not-tested" }),
+        Told::Proved | Told::Holds | Told::Fails(_) | Told::Undecided => found(told_of),
     };
-    let is_violated = judged.finding.is_violation() && !depends;
-    let is_decided = statement.kind.is_promise() && (is_violated || !is_open && !is_untested);
+    let is_violated =
+        if is_finding { judged.finding.is_violation() } else { matches!(told_of, Told::Fails(_)) };
+    let is_decided = statement.kind.is_promise() && (is_violated || told_of.is_yes());
     let what = is_violated.then(|| happened(statement, judged.trace.as_ref()));
     let said = report.says(statement, !is_violated);
     json!({
@@ -119,8 +132,8 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
         "only_read_modify_write": answer.is_of_modifying,
         "about": report.subject(statement).name(),
         "found": found,
-        "proved_by": report.decision.theorem(statement.name).filter(|_| !is_violated && !report.unknown.matters() && report.known_bug(statement.name).is_none()),
+        "proved_by": report.decision.theorem(statement.name).filter(|_| !is_violated && told_of == Told::Proved),
         "worlds": answer.found_in,
-        "trace": told(judged.trace.as_ref().filter(|_| !depends)),
+        "trace": told(judged.trace.as_ref().filter(|_| is_finding || is_violated)),
     })
 }

@@ -18,7 +18,9 @@ use super::deciding::Deciding;
 use super::gaps::Gaps;
 use super::options::{Format, Options};
 use super::promise::{DURABILITY, in_family, is_about_lost_writes, says};
+use super::question::evidence;
 use super::words::Words;
+use crate::answer::{Answer as Verdict, Evidence};
 use crate::ask::{Answer, Subject, Subjects};
 use crate::catalog::{Configuration, Family};
 use crate::error::Failure;
@@ -103,9 +105,8 @@ impl Report<'_> {
         if !self.subjects.contains(&(lemma, Subject::Updates)) {
             return self.asked.to_vec();
         }
-        let decision = self.decision;
         let is_worse =
-            decision.is_violated(lemma) || !decision.holds(lemma) && decision.holds(DURABILITY);
+            self.answer(lemma).status() > self.answer(DURABILITY).status() || self.is_broken(lemma);
         [&[if is_worse { *lemma } else { DURABILITY }], others].concat()
     }
 
@@ -125,7 +126,7 @@ impl Report<'_> {
     /// Prints the answer. The status is about the asked properties alone.
     pub(super) fn write(&self, out: &mut dyn Write) -> Result<Status, Failure> {
         let answers = self.decision.answers();
-        let status = self.status(&answers);
+        let status = self.status();
         let nearest = self.nearest();
         if let (Some(nearest), Some(file)) = (&nearest, &self.options.svg) {
             nearest.draw_to(file)?;
@@ -154,24 +155,28 @@ impl Report<'_> {
         Ok(status)
     }
 
-    fn status(&self, answers: &[Answer<'_>]) -> Status {
+    /// The answer about the property `name`.
+    fn answer(&self, name: &str) -> Verdict {
+        let (found, is_open) = (evidence(self.decision, name), self.depends_on_gaps(name));
+        Verdict::of(Evidence {
+            violation: found.violation.filter(|_| !is_open),
+            is_limited: found.is_limited || is_open || self.is_withheld(name),
+            ..found
+        })
+    }
+
+    /// The asked properties that count. A usual one does not if the flags leave no client to test
+    /// it.
+    fn counted(&self) -> impl Iterator<Item = &'static str> {
+        let is_named = !self.options.properties.is_empty();
+        self.asked.iter().copied().filter(move |name| is_named || self.decision.judges(name))
+    }
+
+    fn status(&self) -> Status {
         if self.decision.found().any(|(_, judgement)| judgement.status() == Status::Panicked) {
             return Status::Panicked;
         }
-        let status = |name: &&'static str| {
-            if self.depends_on_gaps(name) {
-                return Status::Truncated;
-            }
-            if self.decision.holds(name) {
-                return if self.is_withheld(name) { Status::Truncated } else { Status::Fine };
-            }
-            let about = answers.iter().filter(|answer| answer.judged.statement.name == *name);
-            // Nothing was found, but not everything was tried.
-            about.map(Answer::status).max().unwrap_or(Status::Fine).max(Status::Truncated)
-        };
-        // Nothing is known of a promise that no client can put to the test.
-        let judged = self.asked.iter().filter(|name| self.decision.judges(name));
-        judged.map(status).max().unwrap_or(Status::Truncated)
+        self.counted().map(|name| self.answer(name).status()).max().unwrap_or(Status::Truncated)
     }
 
     /// Whether the answer about `name` depends on missing information. If the answer about writes
@@ -185,14 +190,15 @@ impl Report<'_> {
 
     /// Whether the answer about `name` is *no*.
     fn is_broken(&self, name: &str) -> bool {
-        self.decision.is_violated(name) && !self.depends_on_gaps(name)
+        matches!(self.answer(name), Verdict::Fails(_))
     }
 
     /// Whether a product's reads miss lost writes, in runs that the worlds for `name` may be too
     /// small for.
     fn misses_lost_writes(&self, name: &str) -> bool {
         let has_one_log = !["leaderless", "multi-leader"].contains(&self.family.name);
-        let is_lost = self.is_broken(Promise::Kept.property(self.family.name));
+        let kept = Promise::Kept.property(self.family.name);
+        let is_lost = self.decision.is_violated(kept) && !self.depends_on_gaps(kept);
         self.words.product.is_some() && has_one_log && is_lost && Guarantee::called(name).is_some()
     }
 
@@ -201,17 +207,19 @@ impl Report<'_> {
         self.unknown.matters() || self.misses_lost_writes(name) || self.known_bug(name).is_some()
     }
 
-    /// Why nodes with these settings warn about `name`. The faults of the question may be too few
-    /// to show it. Answers about products state their own conditions.
+    /// The limit that takes `name` away under other faults than those of the question. If it is the
+    /// consequence of another limit of the same setting, that one is the cause. Answers about
+    /// products state their own conditions.
     fn given_up(&self, name: &str) -> Option<GivenUp> {
         let is_of_writes = |it| it == DURABILITY || is_about_lost_writes(it);
         let is_it =
-            |it: &GivenUp| it.property == name || is_of_writes(it.property) && is_of_writes(name);
-        self.configuration
-            .gives_up()
-            .into_iter()
-            .find(is_it)
-            .filter(|_| self.words.product.is_none())
+            |it: &&GivenUp| it.property == name || is_of_writes(it.property) && is_of_writes(name);
+        let all = self.configuration.gives_up();
+        let own = all.iter().find(is_it).filter(|_| self.words.product.is_none())?;
+        all.iter()
+            .find(|it| it.setting == own.setting)
+            .copied()
+            .filter(|_| self.answer(name).is_yes())
     }
 
     /// A known bug of the release that can violate `name`, unless the user has accepted the
@@ -224,15 +232,15 @@ impl Report<'_> {
 
     /// The settings on which the guarantees depend that are answered with *yes*.
     fn deciding(&self) -> Vec<Deciding> {
-        let is_yes = |name: &&str| self.decision.holds(name) && !self.is_withheld(name);
-        let kept: Vec<_> = self.asked.iter().copied().filter(is_yes).collect();
+        let kept: Vec<_> =
+            self.asked.iter().copied().filter(|it| self.answer(it).is_yes()).collect();
         if kept.is_empty() { Vec::new() } else { (self.deciding)(&kept) }
     }
 
     /// Prints every property and every world.
     fn everything(&self, answers: &[Answer<'_>], out: &mut dyn Write) -> Result<(), Failure> {
         writeln!(out)?;
-        answers::table(answers, out)?;
+        answers::table(self, answers, out)?;
         answers::vacuous(answers, out)?;
         answers::panics(self.decision, out)?;
         self.ways(out)?;

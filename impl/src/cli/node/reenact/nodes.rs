@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::io::{self, Read, Write as _};
+use std::io::{self, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -238,10 +238,7 @@ impl Drop for Nodes {
 }
 
 fn page(address: SocketAddr, path: &str) -> io::Result<String> {
-    let mut stream = TcpStream::connect_timeout(&address, PAGE_WITHIN)?;
+    let stream = TcpStream::connect_timeout(&address, PAGE_WITHIN)?;
     stream.set_read_timeout(Some(PAGE_WITHIN))?;
-    write!(stream, "GET {path} HTTP/1.1\r\n\r\n")?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer)?;
-    Ok(answer)
+    Ok(holdfast_text::http::get(stream, path)?.1)
 }

@@ -89,8 +89,8 @@ impl Task {
     pub(super) fn on_possible_collection(&mut self, answers: &[Answered]) -> Option<Step> {
         self.guard.filter(|_| answers.iter().any(may_be_collection))?;
         if std::mem::take(&mut self.is_update) {
-            // An addition has failed, and later updates may have taken effect. So it is not repeated,
-            // and the type only decides between two errors.
+            // An addition has failed, and later updates may have taken effect. So it is not
+            // repeated, and the type only decides between two errors.
             let reads = self.keys.iter().map(|key| Operation::Read { key: key.clone() });
             self.form = Form::Each(Box::new(Each::new(reads.collect(), Gather::NoNumber)));
         }

@@ -18,8 +18,8 @@ impl Turn<'_> {
     ///    `beside` lists the versions of the register that the context lacks. It also lists the
     ///    elements that the context lacks, if the key holds several types, or holds a text and the
     ///    context is not empty. A read of a counter or a set alone returns no context.
-    /// 3. Refuse with `AnotherKind` if the key is only a counter or a set, and a context that is not
-    ///    empty lacks a version of the register. The key has then changed its type since the
+    /// 3. Refuse with `AnotherKind` if the key is only a counter or a set, and a context that is
+    ///    not empty lacks a version of the register. The key has then changed its type since the
     ///    client's read.
     /// 4. A counter does not record which updates its sums include. So refuse a `Write` of a key
     ///    with a counter with `AnotherKind`, unless it has no context or one with all of

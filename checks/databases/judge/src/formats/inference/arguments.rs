@@ -174,7 +174,9 @@ impl Record {
             return;
         }
         for steps in [&mut self.value, &mut self.answer].into_iter().flatten() {
-            if let Value::List(steps) = steps
+            // Polled messages are maps too.
+            if batch(steps).is_none()
+                && let Value::List(steps) = steps
                 && steps.first().is_some_and(has_other_names)
             {
                 steps.iter_mut().for_each(name_step);

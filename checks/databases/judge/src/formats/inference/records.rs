@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::schema::Schema;
 use crate::formats::syntax::cells::{batch, shown_value};
 use crate::formats::syntax::sql;
-use crate::formats::syntax::times::{length, moment, seems_in_seconds};
+use crate::formats::syntax::times::{is_never, length, moment, seems_in_seconds};
 use crate::formats::words::endings::{self, End, begins, end};
 use crate::formats::words::fields::Role;
 use crate::formats::words::meanings::{Meaning, Meanings};
@@ -50,6 +50,8 @@ pub(crate) struct Record {
     pub(crate) statement: Option<sql::Statement>,
     /// The place of a message in its log.
     pub(crate) offset: Option<Value>,
+    /// The operation returns at infinity.
+    is_unanswered: bool,
     /// The operation changed no row.
     is_without_effect: bool,
     /// A field that looks like an outcome and has an unknown name.
@@ -144,6 +146,7 @@ impl Record {
                 Role::Error => self.error = value,
                 Role::Id => self.id = Some(value),
                 Role::Call | Role::Return | Role::Time if value.is_nil() => {}
+                Role::Return if is_never(&value) => self.is_unanswered = true,
                 Role::Call | Role::Return | Role::Time => self.time(role, &name, &value, schema)?,
                 Role::Duration if digits.is_none() && seems_in_seconds(schema.clock, &value) => {
                     return Err(other_unit(self.line, shown(&name), &value));
@@ -253,6 +256,9 @@ impl Record {
         if found == End::Unknown && is_unclear && role == Role::Status {
             self.unclear = Some(value.clone());
         }
+        if role == Role::Status && endings::may_miss_the_key(value) && !endings::is_absence(value) {
+            self.unclear = Some(value.clone());
+        }
         self.is_certain |= value.word() == Some("fail");
         self.is_absent |= *value == Value::Int(404) || endings::is_absence(value);
         self.end = self.end.max(Some(found));
@@ -283,9 +289,11 @@ impl Record {
             _ => {
                 let is_told =
                     self.is_certain || self.end == Some(End::Unknown) && self.unclear.is_none();
-                let is_understood = endings::is_understood(&self.error)
-                    || may_read && endings::is_absence(&self.error);
-                (text(&self.error), (!is_told && !is_understood).then_some(Meaning::Unknown))
+                let is_absence = may_read && endings::is_absence(&self.error);
+                let is_understood = is_told || is_absence || endings::is_understood(&self.error);
+                let may_be_absence =
+                    may_read && !is_absence && endings::may_miss_the_key(&self.error);
+                (text(&self.error), (!is_understood || may_be_absence).then_some(Meaning::Unknown))
             }
         };
         let plausible: &[Meaning] = match taken {
@@ -336,6 +344,11 @@ impl Record {
         }
         if self.is_without_effect && !is_read && self.end.is_none_or(|end| end == End::Ok) {
             (self.end, self.error) = (Some(End::Failed), Value::text("did-not-succeed"));
+        }
+        if self.is_unanswered && self.end == Some(End::Failed) {
+            return Err(Unusable::at(self.line, "the operation has failed, but it never returns"));
+        } else if self.is_unanswered {
+            self.end = Some(End::Unknown);
         }
         match (self.call, self.returned, self.duration) {
             (Some(call), None, Some(length)) if length >= 0 => {

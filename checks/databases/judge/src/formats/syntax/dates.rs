@@ -1,103 +1,94 @@
 //! Dates and times of day as programs and people write them.
 
-use super::written::{Written, number};
+use jiff::civil::Date;
+use jiff::fmt::strtime::BrokenDownTime;
+use jiff::tz::Offset;
+
+use super::written::Written;
+use crate::clock::Zone;
+
+/// The layouts of a day. With the month or the day first, slashes would have two meanings.
+const DAYS: [&str; 11] = [
+    "%Y-%m-%d",
+    "%Y/%m/%d",
+    "%d.%m.%Y",
+    "%Y.%m.%d",
+    "%d %b %Y ",
+    "%d %B %Y ",
+    "%b %d %Y ",
+    "%B %d %Y ",
+    "%Y %b %d ",
+    "%b %d ",
+    "%d %b ",
+];
+const TIMES: [&str; 4] = ["%I:%M:%S%.f %p", "%H:%M:%S%.f", "%I:%M %p", "%H:%M"];
+const OFFSETS: [&str; 3] = ["%:z", "%z", "%:::z"];
 
 /// A date with a time of day, or the time of day alone.
 pub(crate) fn date(text: &str) -> Option<Written> {
-    numeric(text).or_else(|| named(text))
-}
-
-fn numeric(text: &str) -> Option<Written> {
-    let (day, time) = match text.split_once(['T', 't', ' ', '_']) {
-        Some((day, time)) if !day.contains(':') => (days(day)?, time.trim()),
-        _ => (0, text),
-    };
-    let zone = time.find(['Z', 'z', '+', '-', ' ']).unwrap_or(time.len());
-    let (time, zone) = time.split_at(zone);
-    // Go adds the name of the zone, and its clock.
-    let zone = zone.split_whitespace().next().unwrap_or_default();
-    let mut parts = time.split(':');
-    let mut part = || parts.next()?.parse::<i64>().ok();
-    let (hour, minute) = (part()?, part()?);
-    let seconds = parts.next().unwrap_or("0");
-    if parts.next().is_some() || !(0..=24).contains(&hour) || !(0..60).contains(&minute) {
+    if !text.contains(':') {
         return None;
     }
-    let seconds = i64::try_from(number(&seconds.replace(',', "."))?)
-        .ok()
-        .filter(|nanos| *nanos < 61_000_000_000)?;
-    let offset = match zone.trim() {
-        "" => None,
-        "Z" | "z" | "UTC" | "GMT" => Some(0),
-        zone => Some(offset(zone)?),
+    // A comma either separates words, or is the decimal sign.
+    let text = text.replace(", ", " ").replace(" at ", " ").replace(',', ".");
+    let rest = &mut text.as_str();
+    take(rest, &["%A ", "%a "], |_| true);
+    let is_day = |it: &BrokenDownTime| it.year().is_none_or(|year| year > 1_000);
+    let day = take(rest, &DAYS, is_day);
+    if day.is_some() {
+        *rest = rest.trim_start_matches(['T', 't', '_', ' ']);
+    }
+    let time = take(rest, &TIMES, |_| true)?.to_time().ok()?;
+    // Git and Java write the year before or after the zone, and some loggers leave it out.
+    let year = |rest: &mut &str| {
+        let is_next = rest.starts_with(|it: char| it.is_ascii_digit());
+        is_next.then(|| take(rest, &["%Y"], is_day)?.year()).flatten()
     };
-    let minutes = (day * 24 + hour) * 60 + minute - offset.unwrap_or(0);
-    let at = minutes.checked_mul(60_000_000_000)?.checked_add(seconds)?;
-    Some(Written::Date(at, offset.is_some()))
+    let (before, (offset, zone)) = (year(rest), zone(rest)?);
+    let year = before.or_else(|| year(rest));
+    let day = match day {
+        Some(it) => Date::new(it.year().or(year).unwrap_or(2_000), it.month()?, it.day()?).ok()?,
+        None => Date::constant(1970, 1, 1),
+    };
+    // After an offset, Go and JavaScript add the name of the zone.
+    let at = offset
+        .to_timestamp(day.to_datetime(time))
+        .ok()
+        .filter(|_| rest.is_empty() || zone == Zone::Offset)?;
+    Some(Written::Date(at.as_nanosecond().try_into().ok()?, zone))
 }
 
-/// The minutes of a zone such as `+02:00`.
-fn offset(zone: &str) -> Option<i64> {
-    let sign = if zone.starts_with('-') { -1 } else { 1 };
-    let digits: String = zone.get(1..)?.chars().filter(|c| *c != ':').collect();
-    let (hours, minutes) = match digits.len() {
-        2 => (digits.parse::<i64>().ok()?, 0),
-        4 => (digits[..2].parse::<i64>().ok()?, digits[2..].parse::<i64>().ok()?),
+/// Takes the first of the `layouts` from the start of `rest` that `is_valid`, and the blanks after
+/// it.
+fn take(
+    rest: &mut &str,
+    layouts: &[&str],
+    is_valid: fn(&BrokenDownTime) -> bool,
+) -> Option<BrokenDownTime> {
+    let mut parsed = layouts.iter().filter_map(|it| BrokenDownTime::parse_prefix(it, *rest).ok());
+    let (parts, length) = parsed.find(|(parts, _)| is_valid(parts))?;
+    *rest = rest[length..].trim_start();
+    Some(parts)
+}
+
+/// Takes the time zone from the start of `rest`: `Z`, `+02:00`, `GMT+0100`, `PST` or nothing.
+fn zone(rest: &mut &str) -> Option<(Offset, Zone)> {
+    let after = rest.trim_start_matches(|it: char| it.is_ascii_alphabetic());
+    let name = &rest[..rest.len() - after.len()];
+    *rest = after.trim_start();
+    let is_utc = ["Z", "UTC", "GMT"].iter().any(|it| it.eq_ignore_ascii_case(name));
+    if rest.starts_with(['+', '-']) && (is_utc || name.is_empty()) {
+        return Some((take(rest, &OFFSETS, |_| true)?.offset()?, Zone::Offset));
+    }
+    let mut letters = [0; 5];
+    letters.get_mut(..name.len())?.copy_from_slice(name.as_bytes());
+    let zone = match name {
+        "" => Zone::Unnamed,
+        _ if is_utc => Zone::Offset,
+        _ if name.bytes().all(|it| it.is_ascii_uppercase()) => Zone::Abbreviated(letters),
         _ => return None,
     };
-    Some(sign * (hours * 60 + minutes))
-}
-
-/// The days since 1970 of `2026-01-05`, `2026/01/05` or `05.01.2026`. With the month or the day
-/// first, slashes would have two meanings.
-fn days(text: &str) -> Option<i64> {
-    let mut parts = text.split(['-', '/', '.']).map(|part| part.parse::<i64>().ok());
-    let (first, month, last) = (parts.next()??, parts.next()??, parts.next()??);
-    let is_german = text.contains('.') && last > 1000;
-    let (year, day) = if is_german { (last, first) } else { (first, last) };
-    let is_date = (1000..10_000).contains(&year) && (1..=12).contains(&month);
-    if !is_date || !(1..=31).contains(&day) || parts.next().is_some() {
-        return None;
-    }
-    // Years begin in March, so that the leap day is the last one.
-    let year = if month <= 2 { year - 1 } else { year };
-    let (era, of_era) = (year.div_euclid(400), year.rem_euclid(400));
-    let of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    Some(era * 146_097 + of_era * 365 + of_era / 4 - of_era / 100 + of_year - 719_468)
-}
-
-/// A date with the name of its month: `Jan 5 2026 10:00:00 AM`, `Mon, 05 Jan 2026 10:00:00 GMT`.
-fn named(text: &str) -> Option<Written> {
-    const MONTHS: [&str; 12] =
-        ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
-    let (mut month, mut day, mut year, mut time, mut zone) = (None, None, None, None, "");
-    let mut half = None;
-    for word in text.split([' ', ',']).filter(|word| !word.is_empty()) {
-        let lower = word.to_lowercase();
-        let is_month = |name: &str| lower.starts_with(name);
-        match &*lower {
-            "am" | "pm" => half = Some(lower == "pm"),
-            "z" | "utc" | "gmt" => zone = "Z",
-            _ if word.contains(':') => time = Some(word),
-            _ if lower.starts_with("gmt") => zone = &word[3..],
-            _ if word.starts_with(['+', '-']) => zone = word,
-            _ if word.starts_with('(') => break,
-            _ => match word.parse::<i64>() {
-                Ok(number @ 1..=31) if day.is_none() => day = Some(number),
-                Ok(number @ 1000..10_000) => year = Some(number),
-                Ok(_) => return None,
-                Err(_) => month = month.or(MONTHS.iter().position(|name| is_month(name))),
-            },
-        }
-    }
-    let mut time = time?.to_owned();
-    if let Some(is_afternoon) = half {
-        let (hour, rest) = time.split_once(':')?;
-        let hour = hour.parse::<i64>().ok()? % 12 + if is_afternoon { 12 } else { 0 };
-        time = format!("{hour}:{rest}");
-    }
-    // Some loggers leave out the year.
-    numeric(&format!("{:04}-{:02}-{:02}T{time}{zone}", year.unwrap_or(2000), month? + 1, day?))
+    Some((Offset::UTC, zone))
 }
 
 #[cfg(test)]
@@ -113,10 +104,20 @@ mod tests {
             "Jan 5 2026 10:00:00.5 PM UTC",
             "Mon Jan 05 2026 23:00:00.5 GMT+0100 (Central European Standard Time)",
             "2026-01-05 22:00:00.5 +0000 UTC m=+0.01",
+            "Monday, January 5, 2026 22:00:00.5 UTC",
+            "Mon Jan  5 22:00:00.5 UTC 2026",
+            "2026-01-05 14:00:00,5-08",
+            "05.01.2026 23:00:00.5 +01:00",
+            "Mon Jan  5 23:00:00.5 2026 +0100",
+            "2026 Jan 05 22:00:00.5 UTC",
+            "Jan 5, 2026 at 10:00:00.5 PM UTC",
+            "2026/01/05_22:00:00.5z",
         ] {
             assert_eq!(date(text), expected, "{text}");
         }
-        assert_eq!(date("January"), None);
+        for wrong in ["January", "2026-02-30 10:00:00", "10:00:00 tomorrow", "10:00:00:00"] {
+            assert_eq!(date(wrong), None, "{wrong}");
+        }
         assert_eq!(date("x 10:00"), None);
     }
 }

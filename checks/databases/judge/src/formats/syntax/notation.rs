@@ -226,6 +226,10 @@ impl<'t> Reader<'t> {
             return self.value(depth + 1);
         }
         let tag = self.token();
+        // Such as `##Inf`, which no value follows.
+        if tag.starts_with("##") {
+            return Ok(Value::Other(tag.into()));
+        }
         let value = self.value(depth + 1)?;
         match value {
             // Records of Clojure are maps with a name; queues and sorted maps are what they hold.

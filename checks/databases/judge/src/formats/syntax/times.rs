@@ -2,7 +2,7 @@
 
 use super::dates::date;
 use super::written::{BILLION, Written, number};
-use crate::history::Clock;
+use crate::history::{Clock, Zone};
 use crate::value::Value;
 
 /// The longest time that a history is taken to span: 90 days, in nanoseconds.
@@ -10,15 +10,23 @@ const LONGEST_RUN: i128 = 90 * 86_400 * BILLION;
 
 /// Whether a value can be a time.
 pub(crate) fn is_time(value: &Value) -> bool {
-    written(value).is_some()
+    is_never(value) || written(value).is_some()
+}
+
+/// Whether a value is the time of a return that never happened: infinity, or the greatest number.
+pub(crate) fn is_never(value: &Value) -> bool {
+    const WORDS: [&str; 7] =
+        ["inf", "+inf", ".inf", "##inf", "infinity", "18446744073709551615", "9223372036854775807"];
+    let is_word = |text: &str| WORDS.iter().any(|it| it.eq_ignore_ascii_case(text));
+    *value == Value::Int(i64::MAX) || value.word().or(other(value)).is_some_and(is_word)
 }
 
 /// The clock that fits these values: it keeps the fractions of numbers if there are any.
 pub(crate) fn clock<'v>(values: impl Iterator<Item = &'v Value>) -> Clock {
     let (mut least, mut greatest, mut has_fraction) = (i128::MAX, 0, false);
-    for value in values {
+    for value in values.filter(|it| !is_never(it)) {
         match written(value) {
-            Some(Written::Date(_, zoned)) => return Clock::Dates { zoned },
+            Some(Written::Date(_, zone)) => return Clock::Dates { zone },
             Some(Written::Number(number)) => {
                 greatest = number.abs().max(greatest);
                 least = if number > 0 { number.min(least) } else { least };
@@ -67,12 +75,12 @@ pub(crate) fn moment(clock: Clock, value: &Value) -> Result<i64, &'static str> {
     }
     match (written(value), clock) {
         (None, _) => Err("is no time; expected a number or a date like 2026-01-05T10:00:00.123Z"),
-        (Some(Written::Date(at, zoned)), Clock::Dates { zoned: expected }) if zoned == expected => {
+        (Some(Written::Date(at, zone)), Clock::Dates { zone: expected }) if zone == expected => {
             Ok(at)
         }
-        (Some(Written::Date(..)), Clock::Dates { .. }) => {
-            Err("has a time zone and others have none, or the other way round")
-        }
+        (Some(Written::Date(..)), Clock::Dates { .. }) => Err(
+            "names its time zone differently than the times before; give all of them an offset such as -08:00",
+        ),
         (Some(Written::Number(number)), Clock::Numbers { digits, .. }) => {
             let kept = 10_i128.pow(9 - digits);
             if digits == 0 && number % kept != 0 {
@@ -193,7 +201,7 @@ fn span(text: &str) -> Option<i128> {
 fn exact(value: &Value) -> Option<i128> {
     match value {
         Value::Text(text) if number(text.trim()).is_none() => match date(text.trim()) {
-            Some(Written::Date(nanos, false)) => Some(nanos.into()),
+            Some(Written::Date(nanos, Zone::Unnamed)) => Some(nanos.into()),
             _ => span(text.trim()),
         },
         Value::Map(_) | Value::List(_) => match written(value) {

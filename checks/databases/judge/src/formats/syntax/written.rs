@@ -1,5 +1,7 @@
 //! Represents a time or a decimal number as the file wrote it, before its unit is known.
 
+use crate::clock::Zone;
+
 /// The parts of a unit in which numbers are kept.
 pub(crate) const BILLION: i128 = 1_000_000_000;
 
@@ -8,8 +10,8 @@ pub(crate) const BILLION: i128 = 1_000_000_000;
 pub(crate) enum Written {
     /// Billionths of the written unit.
     Number(i128),
-    /// Nanoseconds since 1970, and whether a zone is given.
-    Date(i64, bool),
+    /// Nanoseconds since 1970, and how the zone is named.
+    Date(i64, Zone),
 }
 
 /// A decimal number in billionths.

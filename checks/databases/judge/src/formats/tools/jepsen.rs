@@ -69,8 +69,8 @@ pub(crate) fn read(text: &str) -> Result<History, Unusable> {
     let format = if is_log { "Jepsen, log" } else { "Jepsen, history.txt" };
     let mut history = pair(entries, format)?;
     history.notes.extend(left_out(&others, "without an entry"));
-    // In these old tests, every failed compare-and-set found another value.
-    history.failed_swaps_observe = is_log;
+    // Jepsen's logs of 2014 have no field for errors. Their clients fail only for another value.
+    history.failed_swaps_observe = text.contains("jepsen.util - ");
     Ok(history)
 }
 

@@ -192,14 +192,40 @@ fn names_a_timeout(plain: &str) -> bool {
     losses.iter().any(|loss| plain.contains(loss))
 }
 
-/// Whether an outcome says that nothing is there.
-pub(crate) fn is_absence(outcome: &Value) -> bool {
+/// Whether an outcome says that something is missing which may be the key. A missing leader is not.
+pub(crate) fn may_miss_the_key(outcome: &Value) -> bool {
+    const OF_CLUSTERS: &str =
+        "leader primary master host lookup route session table region shard replica member peer";
     let Value::Text(text) = outcome else { return false };
-    let text = plain(text);
-    matches!(&*text, "miss" | "missing" | "absent" | "redisnil" | "sqlnorowsinresultset")
-        || ["notfound", "nosuchkey", "keyerror", "doesnotexist", "nokey", "missingkey"]
+    let is_of_the_cluster = |word: &String| OF_CLUSTERS.split(' ').any(|it| it == word);
+    let whole = plain(text);
+    NOT_FOUND.iter().any(|it| whole.contains(it)) && !split(text).iter().any(is_of_the_cluster)
+}
+
+const NOT_FOUND: [&str; 2] = ["notfound", "doesnotexist"];
+
+/// Whether an outcome says that there is nothing under the key.
+pub(crate) fn is_absence(outcome: &Value) -> bool {
+    const OF_KEYS: &str = "key keys value record document item entry object row";
+    const GENERAL: &str = "err error e status http code";
+    let Value::Text(text) = outcome else { return false };
+    let is_in = |list: &str, word: &str| list.split(' ').any(|it| it == word);
+    // The words before the phrase are its subject, as in `leader not found`.
+    let is_of_the_key = |clause: &str| {
+        let words = split(clause);
+        let is_phrase =
+            |at: &usize| NOT_FOUND.iter().any(|it| words[*at..].concat().starts_with(it));
+        let is_general = |word: &String| is_in(GENERAL, word) || word.parse::<u16>().is_ok();
+        (0..words.len()).find(is_phrase).is_some_and(|at| {
+            words[..at].iter().all(is_general) || words[..at].iter().any(|it| is_in(OF_KEYS, it))
+        })
+    };
+    let whole = plain(text);
+    matches!(&*whole, "miss" | "missing" | "absent" | "redisnil" | "sqlnorowsinresultset")
+        || ["nosuchkey", "keyerror", "nokey", "missingkey", "keynotfound"]
             .iter()
-            .any(|absence| text.contains(absence))
+            .any(|it| whole.contains(it))
+        || may_miss_the_key(outcome) && text.split([':', '=']).any(is_of_the_key)
 }
 
 /// Whether a word stands for no value.

@@ -11,7 +11,9 @@
 //! - `name=value` means that the setting is harmless only with that value, and `!name=value` that
 //!   it is harmless with every other value.
 
+use super::spelling;
 use crate::Product;
+use crate::setting::switched;
 
 const LISTS: [&str; 4] = [
     include_str!("postgresql.txt"),
@@ -53,9 +55,13 @@ impl Product {
         let name =
             name.trim_start_matches("bootstrap.dcs.").to_lowercase().replace(['_', '.'], "-");
         let is_value = |only: &str| {
-            let switched = crate::setting::switched;
-            only.eq_ignore_ascii_case(value)
-                || switched(only).is_some() && switched(only) == switched(value)
+            // MySQL takes a word that it does not know for off.
+            let read = if self.is_of_mysql() && switched(value).is_some() {
+                spelling::switch(self, value).or(Some(false))
+            } else {
+                switched(value)
+            };
+            only.eq_ignore_ascii_case(value) || switched(only).is_some() && switched(only) == read
         };
         // An entry with a value overrides the others.
         let narrow = entries(self.name).filter_map(|entry| match entry.split_once('=') {

@@ -20,22 +20,7 @@ impl Postconditions<'_> {
     pub(super) fn participates(&self) -> Verdict {
         let Self { step, was, is } = *self;
         wanting(was).try_for_each(|(of, key)| self.keeps(of, key))?;
-        for (key, lock) in is.locks.iter().filter(|(key, lock)| was.locks.get(*key) != Some(lock)) {
-            let is_told = step.tells(
-                [lock.holder.coordinator],
-                &Message::Granted { transaction: lock.holder, grant: lock.grant },
-            );
-            let is_oldest = is
-                .waiting
-                .get(key)
-                .into_iter()
-                .flatten()
-                .all(|it| (lock.since, lock.holder) < (it.since, it.transaction));
-            demand(
-                is_told && is_oldest && lock.grant > was.durable.cell(key).grants,
-                "grant a lock to the oldest waiting transaction, with a new fencing token",
-            )?;
-        }
+        self.grants()?;
         if let Some((_, Message::Decided { transaction, key, commit: true })) = step.message()
             && let Some(Prepared { change, .. }) =
                 was.durable.prepared.get(key).filter(|it| it.transaction == *transaction)
@@ -100,6 +85,28 @@ impl Postconditions<'_> {
                 Ok(())
             }
         }
+    }
+
+    /// Each new lock goes to the oldest waiting transaction.
+    fn grants(&self) -> Verdict {
+        let Self { step, was, is } = *self;
+        for (key, lock) in is.locks.iter().filter(|(key, lock)| was.locks.get(*key) != Some(lock)) {
+            let is_told = step.tells(
+                [lock.holder.coordinator],
+                &Message::Granted { transaction: lock.holder, grant: lock.grant },
+            );
+            let is_oldest = is
+                .waiting
+                .get(key)
+                .into_iter()
+                .flatten()
+                .all(|it| (lock.since, lock.holder) < (it.since, it.transaction));
+            demand(
+                is_told && is_oldest && lock.grant > was.durable.cell(key).grants,
+                "grant a lock to the oldest waiting transaction, with a new fencing token",
+            )?;
+        }
+        Ok(())
     }
 
     /// Another's transaction keeps its lock or its place exactly until it is over, or prepared, or
