@@ -76,6 +76,23 @@ impl<P: Subject> Plan<P> {
         plan
     }
 
+    /// A plan without faults, whose only clients share keys. They get many more answers than among
+    /// faults, so they meet the short windows of races. One replica is far away, and odd seeds lose
+    /// datagrams.
+    pub(crate) fn of_races(seed: u64, policy: P) -> Self {
+        let mut plan = Self {
+            lost: seed % 2 * 50,
+            slow: Duration::from_millis(4),
+            limits: Limits::default(),
+            sessions: Vec::new(),
+            sharers: 4,
+            faults: Vec::new(),
+            ..Self::of_outages(seed, policy)
+        };
+        plan.distances[2] = (Duration::from_millis(15), Duration::from_millis(15));
+        plan
+    }
+
     /// Lets the last replica join during the first procedure, or moves a replica then.
     fn overlap_procedures(&mut self, random: &mut Random) {
         match self.procedures[..] {

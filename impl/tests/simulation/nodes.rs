@@ -1,6 +1,7 @@
 //! Tests of whole nodes from the Redis command to the disk.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
@@ -94,20 +95,40 @@ fn whole_nodes_make_progress_under_any_policy() {
     assert_each(seeds, |seed| broken(seed, Policies::Checked, Mode::Usual));
 }
 
+#[derive(Clone, Copy)]
+enum Trial {
+    Outages,
+    Races,
+}
+
 #[test]
 fn every_design_ends_with_equal_copies_after_repeated_outages() {
-    fn of<P: Subject>(seed: u64) -> Vec<Option<String>> {
+    try_every_design(Trial::Outages, sample());
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn every_design_answers_racing_commands_as_its_reference_allows() {
+    try_every_design(Trial::Races, 0..6);
+}
+
+fn try_every_design(trial: Trial, seeds: Range<u64>) {
+    fn of<P: Subject>(trial: Trial, seed: u64) -> Vec<Option<String>> {
         let broken = |design: &Design<P>| {
             let lines = of_design(design);
             let lines = Vec::from_iter(lines.iter().map(|(name, value)| (*name, value.as_str())));
-            let plan = Plan::<P>::of_outages(seed, deployed(design.settings.replicas(), &lines));
+            let policy = deployed::<P>(design.settings.replicas(), &lines);
+            let plan = match trial {
+                Trial::Outages => Plan::of_outages(seed, policy),
+                Trial::Races => Plan::of_races(seed, policy),
+            };
             assert!(plan.keeps(PROGRESS) && plan.converges(), "{} is excused", design.name);
             let Verdict::Broken(reason) = run(&plan, &[]) else { return None };
             Some(format!("{}, {reason}\n{}\nSEED={seed}", design.name, plan.told()))
         };
         P::DESIGNS.iter().map(broken).collect()
     }
-    assert_each(number("SEED").map_or_else(sample, |seed| seed..seed + 1), |seed| {
+    assert_each(number("SEED").map_or(seeds, |seed| seed..seed + 1), |seed| {
         let all = [
             of::<SingleLeader>,
             of::<Locking>,
@@ -116,7 +137,7 @@ fn every_design_ends_with_equal_copies_after_repeated_outages() {
             of::<Convergent>,
             of::<Leaderless>,
         ];
-        let results = all.map(|of| of(seed)).concat();
+        let results = all.map(|of| of(trial, seed)).concat();
         assert_eq!(results.len(), 13);
         results.into_iter().flatten().next()
     });

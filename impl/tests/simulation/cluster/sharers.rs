@@ -23,6 +23,16 @@ use crate::simulation::subject::Subject;
 /// to check.
 const REQUESTS: usize = 40;
 
+const PAIRS: usize = 24;
+
+/// Some pairs of keys get only a few kinds of requests, which then meet each other far more often.
+const MIXES: [&[Kind]; 4] = [
+    &[Kind::MSet, Kind::MGet],
+    &[Kind::Set],
+    &[Kind::Scan],
+    &[Kind::HSet, Kind::GetDel, Kind::Set],
+];
+
 const HASH: &str = "a hash";
 
 /// Lengths of values on both sides of the sizes at which a node handles them differently: long
@@ -35,6 +45,9 @@ const HUGE_LENGTHS: [usize; 4] = [120_000, 140_000, 520_000, 540_000];
 pub(super) struct Sharers {
     /// The lengths that values may be padded to.
     lengths: Vec<usize>,
+    /// Whether the plan has no other clients. These then use [`MIXES`] and more long values, and
+    /// stop after [`PAIRS`].
+    are_alone: bool,
     /// The key of the last scan whose write was acknowledged.
     written: Option<String>,
     random: Random,
@@ -100,6 +113,7 @@ impl Sharers {
         let lengths = LENGTHS.into_iter().chain(huge).filter(|_| has_room).collect();
         Self {
             lengths,
+            are_alone: plan.sessions.is_empty(),
             written: None,
             random,
             clients,
@@ -116,6 +130,10 @@ impl Sharers {
         }
         let (pair, random) = (self.histories.len() - 1, &mut self.random);
         let (calls, only_reads) = (&mut self.histories[pair], random.per_mille(300));
+        let few = MIXES
+            .get(pair % 6)
+            .filter(|it| self.are_alone && it.iter().all(|it| kinds.contains(it)));
+        let kinds = few.copied().unwrap_or(kinds);
         for _ in 0..=random.below(4) {
             let (first, index) = (random.below(2), calls.len());
             let kind = match if only_reads { Kind::Get } else { any(random, kinds) } {
@@ -126,15 +144,18 @@ impl Sharers {
                 Kind::HSet if pair % 2 == 0 => Kind::MGet,
                 kind => kind,
             };
-            let length = (!self.lengths.is_empty() && random.per_mille(100))
-                .then(|| any(random, &self.lengths));
+            let length = (!self.lengths.is_empty()
+                && random.per_mille(if self.are_alone { 500 } else { 100 }))
+            .then(|| any(random, &self.lengths))
+            .filter(|it| *it < HUGE_LENGTHS[0] || !self.are_alone && random.per_mille(200));
+            // Only together may the values of one command be too long.
+            let is_huge = self.are_alone && kind == Kind::MSet && random.per_mille(200);
+            let length = if is_huge { self.lengths.last().copied() } else { length };
             let value = format!("{pair}.{index}");
             let call = Call {
                 kind,
                 keys: [first, 1 - first].map(|it| key_of(pair, it)),
-                padding: length
-                    .filter(|it| *it < HUGE_LENGTHS[0] || random.per_mille(200))
-                    .unwrap_or(0),
+                padding: length.unwrap_or(0),
                 sought: self.written.clone().unwrap_or_else(|| format!("own-{value}")),
                 value,
                 site: client.site,
@@ -168,7 +189,13 @@ impl Call {
             Kind::MGet => format!("mget {key} {other}"),
             Kind::MSet => format!("mset {key} {value} {other} {value}"),
             Kind::HSet => format!("hset {key} field 1"),
-            Kind::Scan => format!("set own-{name} 1\nscan 0 match {sought} count 10000"),
+            Kind::Scan => {
+                let mut lines =
+                    [format!("scan 0 match {sought} count 10000"), format!("set own-{name} 1")];
+                // A write before the scan would let the node catch up.
+                lines.rotate_left(usize::from(*sought == format!("own-{name}")));
+                lines.join("\n")
+            }
         };
         lines.lines().map(words).collect()
     }
@@ -206,6 +233,10 @@ impl Call {
         };
         let refused = Outcome::Refused(Refusal::Unavailable);
         let outcome = match (self.kind, self.responses()) {
+            // The read before a refused transaction still shows a value.
+            (Kind::Watch, [_, got @ (Response::Nil | Response::Bulk(_)), ..]) if !transacts => {
+                return Ok(Some((read, Outcome::Found(found(got)?))));
+            }
             (Kind::Watch, _) if !transacts => refused,
             (_, [.., last]) if is_refusal(last) || shown(last).contains("SIBLINGS") => refused,
             (Kind::Get | Kind::GetDel, [it]) if shown(it).contains("WRONGTYPE") => {
@@ -240,7 +271,8 @@ impl Call {
     /// Whether a complete scan lacks the key that was acknowledged before it.
     fn misses_its_write(&self) -> bool {
         let nothing = Response::Array(vec![Response::bulk("0"), Response::Array(Vec::new())]);
-        self.kind == Kind::Scan && self.responses() == [Response::OK, nothing]
+        self.kind == Kind::Scan
+            && [nothing, Response::OK].iter().all(|it| self.responses().contains(it))
     }
 }
 
@@ -304,7 +336,8 @@ fn told(calls: &[Call]) -> String {
 impl<P: Subject> Simulation<P> {
     /// Lets a client send its next pipeline.
     pub(super) fn share(&mut self, client: usize) {
-        if self.sharers.is_stopped {
+        if self.sharers.is_stopped || self.sharers.are_alone && self.sharers.histories.len() > PAIRS
+        {
             return;
         }
         self.sharers.events += 1;
@@ -348,7 +381,7 @@ impl<P: Subject> Simulation<P> {
         for ((pair, index), count) in sent.drain(..).zip(counts) {
             let own = Vec::from_iter(responses.by_ref().take(count));
             let call = &mut histories[pair][index];
-            if call.kind == Kind::Scan && own.first() == Some(&Response::OK) && scans_are_fresh {
+            if call.kind == Kind::Scan && own.contains(&Response::OK) && scans_are_fresh {
                 *written = Some(format!("own-{}", call.value));
             }
             call.answer = (own.len() == count && !may_be_stale).then_some((*events, own));
