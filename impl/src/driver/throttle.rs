@@ -3,7 +3,7 @@
 //! A replica that acknowledges an update before it replicates it could outrun its peers for ever.
 //! Their lag would grow, and so would the memory for the updates that they lack. So while a peer
 //! lacks updates from half a second ago, the replica takes one new update for every two that this
-//! peer confirms. A peer that is silent, or that confirms nothing, slows nobody down.
+//! peer confirms. A peer that is silent, or that confirms nothing, slows no writer down.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;

@@ -44,7 +44,7 @@ impl<'a> Staging<'a> {
         let identity = self.to.join(IDENTITY);
         let last = identity.with_added_extension("unfinished");
         for name in names {
-            // Nobody else may read the data, whatever the permissions of the volume's root are.
+            // No other user may read data, whatever the permissions of the volume's root are.
             #[cfg(unix)]
             fs::set_permissions(
                 self.unfinished.join(&name),

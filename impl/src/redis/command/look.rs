@@ -13,6 +13,17 @@ use super::tag::Type;
 use crate::hosted::Contents;
 use crate::redis::codec::Response;
 
+/// What a command wants of the local store.
+#[derive(Clone, Debug)]
+pub(crate) struct Inspection(pub(super) Look, pub(super) Database);
+
+impl Inspection {
+    /// The response, given the local store.
+    pub(crate) fn respond(&self, held: &Contents, cursors: &mut Cursors) -> Response {
+        self.0.respond(held, self.1, cursors)
+    }
+}
+
 /// A command that reads the local store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Look {

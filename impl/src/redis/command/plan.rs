@@ -13,14 +13,14 @@ use super::edit::{Edit as Change, Only};
 use super::expiry;
 use super::failure::failed;
 use super::gather::{Gather, unexpected};
-use super::look::{Cursors, Look, Scan};
+use super::look::{Inspection, Look, Scan};
 use super::scope::{Scope, lacking};
 use super::table::{Command, Kind, Local, Meaning, find, wrong_number};
 use super::task::Task;
 use super::transaction::{Queued, Transaction};
 use super::unsupported;
 use super::wait::Wait;
-use crate::hosted::{Contents, Need};
+use crate::hosted::Need;
 use crate::native::{Failure, known_by};
 use crate::redis::codec::{Arguments, Response};
 
@@ -74,17 +74,6 @@ impl Plan {
             Self::Transaction(it) => it.read_key().map(|_| Self::Transaction(it.clone())),
             Self::Answer(_) | Self::Connection(..) | Self::Look(_) | Self::Wait(_) => None,
         }
-    }
-}
-
-/// What a command wants of the local store.
-#[derive(Clone, Debug)]
-pub(crate) struct Inspection(Look, Database);
-
-impl Inspection {
-    /// The response, given the local store.
-    pub(crate) fn respond(&self, held: &Contents, cursors: &mut Cursors) -> Response {
-        self.0.respond(held, self.1, cursors)
     }
 }
 

@@ -18,7 +18,7 @@ use super::collection::Typed;
 use super::each::Each;
 use super::edit::{Edit, Edited, length};
 use super::gather::{Gather, MAX_RESPONSE, all, longest_in, members, unexpected, value, weight};
-use super::plan::Inspection;
+use super::look::Inspection;
 use super::step::{Answered, Step};
 use super::together::{Then, Together};
 use crate::native::{Failure, MAX_KEY, fits_within};
