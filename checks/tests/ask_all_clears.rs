@@ -351,6 +351,11 @@ fn a_limit_that_applies_gives_a_no_with_its_trace_in_every_format() {
 }
 
 #[test]
+fn the_counterexample_of_a_limit_is_tried_for_all_that_it_violates() {
+    assert_eq!(verdict("leaderless --n 2 --w 2 --r 1 --ties arrival", "linearizable"), "violated");
+}
+
+#[test]
 fn a_limit_that_needs_other_faults_is_named_once() {
     let asked = check(&["ask", "single-leader", "--rejoin", "trusted", "--threads", "1"]);
     let text = asked.out.replace('\n', " ");

@@ -8,7 +8,7 @@ use crate::support::sample::some;
 const STRENGTHS: [&str; 3] = ["linearizable", "regular", "safe"];
 
 /// The strongest guarantee of [`STRENGTHS`] that holds, if one does, and whether reads are
-/// monotonic.
+/// monotonic. These are the findings of the searches, also where a limit leaves the answer open.
 fn strength(flags: &[&str]) -> (Option<&'static str>, bool) {
     let question = ["ask", "leaderless", "--n", "3", "--only-small", "--all", "--threads", "1"];
     let asked = check(&[&question, flags, &["--no-advice"]].concat());

@@ -37,6 +37,9 @@ use holdfast_family::verdict::Kind;
 /// one, too. Longer ones take longest to explore, and a stronger guarantee has shorter ways.
 const MOST_REQUESTS: usize = 3;
 
+/// The section with the counterexamples of limits.
+pub(super) const LIMITS: &str = "Limits";
+
 /// The time limit for a trace that the table lacks.
 const TIME: Duration = Duration::from_secs(10);
 /// The memory limit for finding a trace that the table lacks.
@@ -60,7 +63,7 @@ static TRACES: LazyLock<BTreeMap<(&str, &str), Vec<usize>>> = LazyLock::new(|| {
 pub fn ways(family: &Family, properties: &[&'static str]) -> Vec<Way> {
     // The table of designs only repeats violations that other scenarios show. The counterexamples
     // of limits are tried where their limits apply. Most preparations suit one configuration.
-    let entries = family.entries().filter(|entry| ![DESIGNS, "Limits"].contains(&entry.section));
+    let entries = family.entries().filter(|entry| ![DESIGNS, LIMITS].contains(&entry.section));
     let entries = entries.filter(|entry| preparation(entry.clients).is_empty());
     let mut found: Vec<_> = entries.flat_map(|entry| steps_of(entry, properties)).collect();
     found.sort_by_key(|(steps, _)| *steps);

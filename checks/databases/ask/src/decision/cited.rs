@@ -12,7 +12,7 @@ use holdfast_family::situations::Way;
 
 use super::Decision;
 use crate::safeguards;
-use crate::ways::{violated, ways_of};
+use crate::ways::{LIMITS, violated, ways_of};
 
 impl Decision {
     /// The same question, in which the limits and the missing safeguards of `configuration` count.
@@ -39,18 +39,25 @@ impl Decision {
         let (limits, chosen) = (configuration.withheld(), configuration.settings());
         let is_blamed =
             |one: &Setting| chosen.contains(one) && limits.iter().any(|it| it.setting == one.flag);
-        let (mut limited, mut ways) = (self.wanted.clone(), Vec::new());
-        limited.retain(|name| self.cited(name).is_some());
-        for entry in family.entries().filter(|_| !limited.is_empty()) {
+        // Sizes are left out, because most scenarios would share one.
+        let is_shared = |one: &Setting| chosen.contains(one) && one.value.parse::<u8>().is_err();
+        let (limited, others): (Vec<_>, Vec<_>) =
+            self.wanted.iter().copied().partition(|name| self.cited(name).is_some());
+        let mut ways = Vec::new();
+        for entry in family.entries() {
             // A setting may have several values, of which the limit's scenario shows one.
             let is_cited = limits.iter().any(|it| it.scenario == entry.name);
             if is_cited || entry.settings.iter().any(is_blamed) {
                 // A violation of one guarantee often shows that of another, so each is tried for
                 // all.
                 let shown = Vec::from_iter(violated(entry).map(|(at, _)| entry.claims[at].0.name));
-                for way in ways_of(entry, &shown) {
+                for way in if limited.is_empty() { Vec::new() } else { ways_of(entry, &shown) } {
                     ways.extend(limited.iter().map(|property| Way { property, ..way.clone() }));
                 }
+            }
+            // No other search tries these scenarios, and they may violate more than a limit names.
+            if entry.section == LIMITS && entry.settings.iter().any(is_shared) {
+                ways.extend(ways_of(entry, &others));
             }
         }
         let first = self.worlds.len();

@@ -41,6 +41,12 @@ pub(super) fn table(
             0..=2 => found_in.join(", "),
             many => format!("in {many} workloads"),
         };
+        let is_only_limited = report.decision.holds(name) && report.decision.cited(name).is_some();
+        let place = if is_only_limited {
+            format!("holds in these searches, but a limit applies: {place}")
+        } else {
+            place
+        };
         let place = styled(Tone::Quiet, &place);
         writeln!(out, "{:width$}  {finding}  {place}", answer.name())?;
     }
