@@ -114,7 +114,10 @@ mod tests {
             assert_eq!(from_json::<Operation>(&json).ok(), Some(operation));
         }
         names.dedup();
-        assert_eq!(names, variants::<Operation>());
+        names.sort();
+        let mut declared = variants::<Operation>().to_vec();
+        declared.sort_unstable();
+        assert_eq!(names, declared);
     }
 
     #[test]
