@@ -12,7 +12,7 @@ use holdfast_cluster::invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
 use holdfast_cluster::latency::NEAR_AND_FAR;
 use holdfast_cluster::script::{client, write};
 use holdfast_cluster::{Client, Cluster, Verdict};
-use holdfast_contract::settings::Design;
+use holdfast_contract::settings::{Design, GivenUp};
 use holdfast_prove::theorem::Theorem;
 use holdfast_space::any::AnyCluster;
 
@@ -70,6 +70,8 @@ pub(crate) struct Cell {
     pub(crate) trials: Vec<(&'static str, Verdict)>,
     pub(crate) answer: Answer,
     pub(crate) words: String,
+    /// The limit that the sign † in its words stands for.
+    pub(crate) caveat: Option<GivenUp>,
 }
 
 /// One scenario of a cell.
@@ -210,7 +212,15 @@ impl Cell {
         };
         let trials = all.iter().filter_map(|it| Some((it.entry.name, it.verdict?))).collect();
         let (guarantee, scenario) = (column.title.join(" "), deciding.entry.name);
-        Self { guarantee, property, scenario, trials, answer, words: words.to_owned() }
+        Self {
+            guarantee,
+            property,
+            scenario,
+            trials,
+            answer,
+            words: words.to_owned(),
+            caveat: None,
+        }
     }
 }
 

@@ -1,9 +1,11 @@
 //! Searches of scenarios outside a run of `check`: for one trace, or in a user's test.
 
+use std::sync::Arc;
+
 use holdfast_family::guided;
 
 use crate::catalog::{Entry, Family, is_own};
-use crate::explore::{SearchOptions, Sought, Storage, Supervisor};
+use crate::explore::{SearchOptions, Sought, Storage, Supervisor, Ticket};
 use crate::outcome::{Outcome, status};
 use crate::resources::Limits;
 use crate::run::deliveries::Deliveries;
@@ -34,16 +36,25 @@ pub fn check_own<'a>(family: &Family, entries: &[&'a Entry]) -> (Vec<Outcome<'a>
 
 /// Searches for the trace to a violation or witness of `property` that `run` reports.
 pub(crate) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgement {
+    let supervisor = Supervisor::new(limits.resources(std::iter::once(entry.tier), false).memory);
+    nearest_under(&supervisor.watch(limits.time(entry.tier)), entry, property, limits)
+}
+
+/// Like [`nearest`], for a caller that may stop the search through `ticket`.
+pub(crate) fn nearest_under(
+    ticket: &Arc<Ticket>,
+    entry: &Entry,
+    property: usize,
+    limits: &Limits,
+) -> Judgement {
     let resources = limits.resources(std::iter::once(entry.tier), false);
-    let supervisor = Supervisor::new(resources.memory);
-    let ticket = supervisor.watch(limits.time(entry.tier));
     let mut promised = entry.promised();
     promised.retain(|it| *it == property && is_own() && !limits.full);
-    let judgement = entry.judgement(guided::beside(&*entry.cluster, promised, &ticket, || {
+    let judgement = entry.judgement(guided::beside(&*entry.cluster, promised, ticket, || {
         entry.cluster.explore(
             &Sought::Nearest(vec![property]),
             SearchOptions::with(limits.reductions()).threads(resources.threads),
-            &ticket,
+            ticket,
         )
     }));
     let mut outcome = Outcome { entry, judgement };

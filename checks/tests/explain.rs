@@ -39,7 +39,8 @@ fn numbers(text: &str) -> Vec<usize> {
 fn the_shortest_counterexample_has_numbered_steps_and_a_diagram() {
     let explained = check(&["explain", FAILOVER]);
     assert_eq!((explained.code, explained.err.as_str()), (0, ""));
-    assert_eq!(numbers(&explained.out), [1, 2, 3, 4], "{}", explained.out);
+    // Six steps lead from the lemma to the read that misses the write.
+    assert_eq!(numbers(&explained.out), Vec::from_iter(1..=10), "{}", explained.out);
     for part in ["expected: violated in 4 steps; found: violated in 4 steps", "│", "✗", "Replica 1"]
     {
         assert!(explained.out.contains(part), "{part} is not in\n{}", explained.out);
@@ -115,9 +116,10 @@ fn the_violating_step_is_marked_in_every_format() {
         marked[0].starts_with("✗ 4. ") && marked[1].contains("Lost: x = 1 was acknowledged"),
         "{told}"
     );
+    assert!(marked[2].starts_with("✗ 10. ") && marked[3].contains("finds nothing"), "{told}");
     let drawn = check(&["explain", FAILOVER, "--mermaid"]).out;
     let (_, marked) = drawn.split_once("    rect ").expect("a part has a colour");
-    assert!(marked.contains("suspects the leader") && marked.ends_with("    end\n"), "{drawn}");
+    assert!(marked.contains("finds nothing") && marked.ends_with("    end\n"), "{drawn}");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Tests that the page of `check explore` and Stateright's page both show each state correctly.
 
+use std::collections::BTreeSet;
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::thread;
@@ -9,6 +10,8 @@ use holdfast_check::catalog::{Entry, entries, families};
 use holdfast_check::report::known_for;
 use holdfast_models::cluster::{Cluster, Verdict, preparation};
 use holdfast_models::single_leader::scenarios::SECTIONS;
+use proptest::prelude::Rng;
+use proptest::test_runner::{RngAlgorithm, TestRng};
 use serde_json::Value;
 use stateright::Model;
 
@@ -22,11 +25,14 @@ fn served(scenario: &str) -> Served {
     Served::start(&mut command(&["explore", scenario]))
 }
 
-/// The status and the body of the answer to a request under the name `host`.
+/// The status and the body of the answer to a request under the name `host`, once its search has
+/// ended.
 fn get(served: &Served, host: &str, place: &str) -> (String, String) {
-    let stream =
-        TcpStream::connect(served.origin.trim_start_matches("http://")).expect("it listens");
-    exchange(stream, &format!("GET {place} HTTP/1.0\r\nHost: {host}"))
+    let ask = || {
+        let stream = TcpStream::connect(served.origin.trim_start_matches("http://"));
+        exchange(stream.expect("it listens"), &format!("GET {place} HTTP/1.0\r\nHost: {host}"))
+    };
+    std::iter::repeat_with(ask).find(|(status, _)| status != "202").expect("it asks for ever")
 }
 
 /// The status and the body of the answer to a request without a body.
@@ -74,8 +80,11 @@ fn the_page_searches_from_a_state_and_opens_other_scenarios() {
     browser.shows("#finding", "A path of your own");
     browser.click(&format!("[data-property={LOST}] button"), "() => true");
     browser.shows("#finding", "violated in 4 steps");
+    browser.click("#steps button", "(text) => parseInt(text) == 4");
     browser.click("[data-property=replicas-are-well-formed] button", "() => true");
     browser.shows("#searched", "holds in all");
+    browser.press("Home");
+    assert!(!browser.settled().1.contains("From here"), "the answer was about another state");
 
     browser.open(&format!("{}/list", served.origin));
     browser.click("a[href$='=lamport-clock']", "() => true");
@@ -111,9 +120,10 @@ fn assert_cells_open(browser: &mut Browser, address: &str) {
             browser.shows("#finding", "violated in ");
             browser.shows("#when", " OF ");
         } else {
-            browser.shows("#finding", ": holds. The search visited ");
-            let page = browser.shows("body", ": reached in ");
-            assert_eq!(page.contains("follows from the theorem"), answer == "proved", "{page}");
+            assert_eq!(browser.shows("#finding b", ""), answer);
+            let page = browser.shows("body", "a restored or emptied disk");
+            assert!(page.contains(": reached"), "{page}");
+            assert_eq!(page.contains("It does not cover: "), answer == "proved", "{page}");
         }
     }
 }
@@ -160,18 +170,182 @@ fn a_changed_setting_gives_a_row_whose_address_gives_it_again() {
 }
 
 #[test]
+fn the_form_submits_what_it_shows_and_keeps_the_focus() {
+    let Some(mut browser) = Browser::start() else { return };
+    let served = Served::start(&mut command(&["explore", "--time", "1s"]));
+    let mut submit = |row: &str, name: &str, text: &str| {
+        browser.open(&format!("{}/designs?row=design-{row}", served.origin));
+        let field = format!("document.querySelector('[name={name}]')");
+        browser.awaited(&format!(
+            "document.readyState == 'complete' && {field} && ({field}.value = {text:?}, {field}.focus(), {field}.form.requestSubmit(), true)"
+        ));
+        browser.awaited(&format!(
+            "location.hash == '#set-{name}' && document.activeElement == {field}"
+        ));
+        assert_eq!(browser.awaited(&format!("{field}.value")), text);
+        browser.shows(".designs", "Show the row")
+    };
+    assert!(
+        submit("majority+replicas=5", "members", "0, 1,2")
+            .contains("with replicas 5 and members 0,1,2")
+    );
+    assert!(submit("strict-quorums", "n", "4").contains("there are 3 replicas"));
+    let wrong = submit("strict-quorums", "w", "two replicas");
+    assert!(
+        wrong.contains("The setting w cannot be “two replicas”: expected a whole number."),
+        "{wrong}"
+    );
+}
+
+#[test]
+fn the_address_of_the_list_holds_its_filter_in_a_narrow_window_too() {
+    let Some(mut browser) = Browser::start() else { return };
+    let served = Served::start(&mut command(&["explore"]));
+    browser.resize(375, 667);
+    browser.open(&format!("{}/list", served.origin));
+    browser.shows("#shown", " scenarios");
+    browser.awaited("(search.value = 'split brain', search.dispatchEvent(new Event('input')))");
+    let (address, found) = (browser.awaited("location.href"), browser.shows("tbody", ""));
+    assert!(found.contains("split-brain") && !found.contains("lamport-clock"), "{found}");
+    for address in
+        [address.as_str().expect("text"), &format!("{}/list#search=split-brain", served.origin)]
+    {
+        browser.open(address);
+        browser.shows("#shown", " scenarios");
+        assert_eq!(browser.shows("tbody", ""), found);
+    }
+}
+
+#[test]
+fn a_trial_is_answered_by_the_property_that_it_asks_about() {
+    let families = families();
+    for (scenario, property) in [
+        ("design-sloppy-quorums-write", "no-acknowledged-write-is-lost"),
+        ("design-asynchronous-lost-machine", "no-acknowledged-write-is-lost"),
+        ("design-synchronous-lost-machine", "every-key-stays-writable"),
+        ("design-majority-skewed-read", "regular"),
+    ] {
+        let entry = entries(&families).find(|it| it.name == scenario).expect("it exists");
+        assert_eq!(entry.claims[known_for(entry)].0.name, property, "{scenario}");
+    }
+}
+
+/// The actions on the page of a trace, beside Back. `% %` is a random number modulo what follows.
+const ACTIONS: [&str; 6] = [
+    "pick('#steps button')?.click()",
+    "pick('#choices button')?.click()",
+    "pick('#choices button')?.click()",
+    "pick('#properties button')?.click()",
+    "dispatchEvent(new KeyboardEvent('keydown', { key: ['Home', 'End', 'ArrowLeft', 'ArrowRight'][% % 4] }))",
+    "location.hash += % % 2 ? '/x' : '/99'",
+];
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn after_any_action_a_new_tab_at_the_same_address_shows_the_same() {
+    let Some([mut used, mut new]) = Browser::start().zip(Browser::start()).map(<[_; 2]>::from)
+    else {
+        return;
+    };
+    let served = Served::start(&mut command(&["explore", "--time", "10m"]));
+    let mut addresses = BTreeSet::new();
+    for (seed, scenario) in
+        (1..).zip([FAILOVER, "design-last-writer-wins-skew", "replica-stays-behind", "broken-ring"])
+    {
+        let mut random = TestRng::from_seed(RngAlgorithm::XorShift, &[seed; 16]);
+        used.open(&format!("{}/?scenario={scenario}", served.origin));
+        let (first, _) = used.settled();
+        let mut address = first.clone();
+        for _ in 0..20 {
+            let (kind, number) =
+                (random.next_u32() as usize % (ACTIONS.len() + 2), random.next_u32());
+            let pick = format!(
+                "(of) => [...document.querySelectorAll(of)].filter((it) => it.offsetParent).find((_, at, all) => at == {number} % all.length)"
+            );
+            match ACTIONS.get(kind) {
+                Some(action) => {
+                    let action = action.replace("% %", &format!("{number} %"));
+                    used.awaited(&format!("((pick) => ({action}, true))({pick})"));
+                }
+                None => used.back_within(&first),
+            }
+            let (before, text);
+            (before, (address, text)) = (address, used.settled());
+            new.open(&address);
+            assert_eq!(new.settled(), (address.clone(), text), "after action {kind} at {before}");
+            addresses.insert(address.clone());
+        }
+    }
+    let has = |part: &str| {
+        addresses.iter().any(|it| it.split('#').nth(1).is_some_and(|it| it.contains(part)))
+    };
+    assert!(["step=", "property=", "search=", "/x"].into_iter().all(has), "{addresses:#?}");
+}
+
+#[test]
+fn a_damaged_address_gives_an_error_with_a_way_back() {
+    let Some(mut browser) = Browser::start() else { return };
+    let served = served(FAILOVER);
+    for damage in ["/x/2", "/99", "?step=99", "?property=none"] {
+        browser.open(&(served.address("", 0) + damage));
+        browser.shows("#finding", "This address cannot be shown");
+        browser.click("#finding a", "() => true");
+        browser.shows("#finding", "violated in 4 steps");
+    }
+    browser.open(&format!("{}/?scenario=asynchronous-failovr", served.origin));
+    browser.shows("body", "did you mean");
+    browser.click("a", "() => true");
+    browser.shows(".designs", "sloppy quorums");
+}
+
+#[test]
+fn a_search_shows_its_progress_delays_no_other_page_and_can_be_cancelled() {
+    let Some(mut browser) = Browser::start() else { return };
+    let served = Served::start(&mut command(&["explore", "--time", "10m"]));
+    let scenario = "scenario=majority-at-length&property=an-update-is-acknowledged";
+    browser.open(&format!("{}/?{scenario}#/steps/0?search=one-leader-per-epoch", served.origin));
+    browser.shows("#searched", " states after ");
+    assert!(get(&served, "localhost", &format!("/?scenario={FAILOVER}")).1.contains("Lost: "));
+    browser.click("#searched button", "() => true");
+    let (address, text) = browser.settled();
+    assert!(!address.contains("search=") && !text.contains("Searching"), "{address}: {text}");
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn figure_8_goes_on_to_the_overwritten_entry() {
+    let told = check(&["explain", "old-entries-count"]).out;
+    let marked = Vec::from_iter(told.lines().filter(|it| it.starts_with("✗ ")).map(|it| &it[4..8]));
+    assert_eq!(marked[..4], ["17. ", "Lost", "20. ", "Over"], "{told}");
+    let Some(mut browser) = Browser::start() else { return };
+    let served = served("old-entries-count");
+    browser.open(&served.address("", 0));
+    let finding = browser
+        .shows("#finding", "The first to fail is leaders-are-complete: violated in 17 steps");
+    assert!(finding.starts_with("✗ Overwritten: "), "{finding}");
+    let steps = browser.shows("#steps", "breaks leaders-are-complete");
+    assert!(steps.trim_end().ends_with("breaks committed-entries-stay"), "{steps}");
+}
+
+#[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_changed_row_holds_only_what_its_settings_promise() {
     let served = Served::start(&mut command(&["explore", "--time", "10m"]));
     for (row, property, words) in [
         ("semi-synchronous+election=majority", "no-acknowledged-write-is-lost", "holds†"),
         ("strict-quorums+w=3", "quorums-intersect", "holds"),
-        ("majority+read=lease=5/1", "regular", "not guaranteed†"),
-        ("certification+snapshot=barrier+read=lease=50/10", "regular", "not guaranteed†"),
+        ("majority+read=lease=5/1", "regular", "not decided†"),
+        ("certification+snapshot=barrier+read=lease=50/10", "regular", "not decided†"),
+        ("majority+read=lease=1/2+without=behind-logs-refused", "regular", "not decided"),
+        ("majority+batch=1", "no-acknowledged-write-is-lost", "holds"),
+        ("sloppy-quorums+hints=expire", "no-acknowledged-write-is-lost", "not guaranteed†"),
         ("timestamped-quorums+w=2", "quorums-intersect", "holds†"),
     ] {
         let cell = json(&served, &format!("/cell?row=design-{row}&property={property}"));
         assert_eq!(cell["words"], words, "{row}");
+        let (_, page) = get(&served, "localhost", cell["address"].as_str().expect("an address"));
+        assert!(page.contains(&format!("\">{words}</b>")), "{row}: {page}");
+        assert_eq!(page.contains("These settings give up"), words.ends_with('†'), "{row}: {page}");
     }
 }
 
@@ -195,10 +369,11 @@ fn a_step_property_stays_violated_after_the_step_that_broke_it() {
     });
     let (_, steps, scenario) = violating.min().expect("a scenario violates it");
     let served = served(scenario);
-    browser.open(&served.address("", 0));
+    browser.open(&(served.address("", 0) + "?step=0"));
     browser.shows("#ways", "searches from this state");
     browser.click(&format!("[data-property={property}] button"), "() => true");
     browser.shows(&format!("[data-property={property}]"), "violated");
+    browser.click("#steps button", &format!("(text) => parseInt(text) == {steps}"));
     browser.shows("#choices", "Replica");
     browser.click("#choices button", "() => true");
     browser.shows(&format!("[data-property={property}]"), &format!("violated in step {steps}"));
@@ -212,11 +387,13 @@ fn a_file_steps_like_the_page() {
     assert_eq!(check(&["explain", FAILOVER, "--html", &file]).code, 0);
     browser.open(&format!("file://{file}"));
     browser.shows("#properties", &format!("✗ {LOST}"));
+    browser.click("#steps button", "(text) => parseInt(text) == 4");
+    browser.shows("#properties", "✗ no-acknowledged-write-is-lost: violated");
     browser.press("ArrowLeft");
     browser.shows("#properties", &format!("✓ {LOST}"));
     let link = browser.awaited("location.href");
     browser.open(link.as_str().expect("an address"));
-    browser.shows("#when", "STEP 3 OF 4");
+    browser.shows("#when", "STEP 3 OF 10");
 }
 
 #[test]
@@ -245,7 +422,7 @@ fn wrong_addresses_and_foreign_names_are_refused() {
         ("localhost", "/.states/0/x", "0/x is no path"),
         ("localhost", "/?scenario=asynchronous-failovr", "did you mean asynchronous-failover"),
         ("localhost", "/?scenario=asked&settings=0", "another run printed this address"),
-        ("localhost", "/evidence?scenario=design-majority-read&property=regula", "regular"),
+        ("localhost", "/evidence?row=design-majority&property=regula", "regular"),
         ("elsewhere.example", "/", "127.0.0.1 or localhost"),
     ] {
         let (status, body) = get(&served, host, place);

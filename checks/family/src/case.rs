@@ -38,8 +38,10 @@ impl Case {
     #[must_use]
     pub fn with_invariant(&self, name: &str, is_liveness: bool) -> Option<Self> {
         self.statements.iter().all(|it| it.name != name).then_some(())?;
-        let cluster =
-            self.cluster.any()?.0.with_invariant(Invariant::named(name)?.name, is_liveness)?;
+        let AnyCluster(cluster) = self.cluster.any()?;
+        (Invariant::named(name).is_some() || cluster.data_losses().any(|it| it == name))
+            .then_some(())?;
+        let cluster = cluster.with_invariant(name, is_liveness)?;
         let statements = [&[Statement::of(&cluster.properties[0])], &self.statements[..]].concat();
         Some(Self { name: self.name, statements, cluster: AnyCluster(cluster).shared() })
     }

@@ -4,7 +4,7 @@ use std::io::{IsTerminal, Write, stdout};
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use holdfast_cluster::Verdict;
+use holdfast_cluster::{Film, Verdict};
 use holdfast_family::invariants::{exemption, served};
 use holdfast_family::runs::RandomRuns;
 
@@ -15,21 +15,22 @@ use crate::change::{Locator, Sources};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::context;
 use crate::error::Failure;
-use crate::explore::{End, Exploration, interrupt};
+use crate::explore::{End, Exploration, Trace, interrupt};
 use crate::files;
 use crate::literature::sources;
 use crate::outcome::differences::Difference;
+use crate::outcome::harm::{Harm, with_losses};
 use crate::outcome::locate::Locate;
 use crate::report::diagnosis::Diagnosed;
 use crate::report::{
-    Fitted, Outcome, Tone, draw, itf, marked, page, replicas, rule, steps, steps_to, styled,
-    to_show, width,
+    Fitted, Outcome, Tone, draw, itf, marked, page, replicas, rule, steps, steps_to, steps_to_harm,
+    styled, to_show, width,
 };
 use crate::run::rows::cell;
 use crate::run::stages::random;
 use crate::scenarios::nearest;
 use crate::units::thousands;
-use crate::verdict::{Judged, Judgement, Status, qualified, words};
+use crate::verdict::{Judged, Judgement, Statement, Status, qualified, words};
 
 /// Options of `check explain`.
 #[derive(Args, Debug)]
@@ -81,15 +82,13 @@ impl Explain {
             shown(&families, &scenario, property, &self.limits)?;
         let (exploration, judged) = (&judgement.exploration, &judgement.judged[property]);
         let trace = judged.trace.as_ref();
-        let finding = marked(&judged.statement, trace);
-        let film = trace.and_then(|trace| {
-            let searched = entry.cluster.film(&trace.path)?;
-            // The states of an ITF file are those of the search.
-            let finished = searched.finished(property).filter(|_| self.format == Format::Text);
-            let mut film = finished.unwrap_or(searched);
-            film.story = trace.story.clone();
-            Some(film)
-        });
+        // The states of an ITF file are those of the search.
+        let is_text = self.format == Format::Text;
+        let harm = is_text.then(|| Harm::after(&entry.case(), judged)).flatten();
+        let (last, whole) =
+            harm.as_ref().map_or((&judged.statement, trace), |it| (&it.statement, Some(&it.trace)));
+        let finding = marked(last, whole);
+        let film = whole.and_then(|it| film(entry, last, it, is_text));
         if let (Some(film), Some(file)) = (&film, &self.svg) {
             files::write(file, &film.svg(Some(&finding)))?;
         }
@@ -108,15 +107,16 @@ impl Explain {
             return ending(entry, exploration, judged, &mut std::io::stderr());
         }
         let out = &mut Fitted::new(out, stdout().is_terminal() && !self.mermaid);
-        match trace {
+        match whole {
             Some(trace) if self.mermaid => {
                 write!(out, "{}", trace.story.mermaid(Some(&finding)))?;
             }
             _ => {
                 introduce(entry, judged, out)?;
-                if let Some(trace) = trace {
-                    writeln!(out, "{}", steps_to(trace, &finding))?;
-                    writeln!(out, "{}", draw(&trace.story, width(), &finding))?;
+                if let Some((trace, whole)) = trace.zip(whole) {
+                    writeln!(out, "{}", steps_to(trace, &marked(&judged.statement, Some(trace))))?;
+                    harm.iter().try_for_each(|it| writeln!(out, "{}", steps_to_harm(trace, it)))?;
+                    writeln!(out, "{}", draw(&whole.story, width(), &finding))?;
                     film.iter()
                         .try_for_each(|film| writeln!(out, "{}", replicas(film, width())))?;
                 }
@@ -143,6 +143,16 @@ impl Explain {
     }
 }
 
+/// The states along `trace`, which ends with the failure of `last`.
+fn film(entry: &Entry, last: &Statement, trace: &Trace, has_calm_period: bool) -> Option<Film> {
+    let case = with_losses(&entry.case());
+    let property = case.statements.iter().position(|it| it.name == last.name)?;
+    let searched = case.cluster.film(&trace.path)?;
+    let mut film = searched.finished(property).filter(|_| has_calm_period).unwrap_or(searched);
+    film.story = trace.story.clone();
+    Some(film)
+}
+
 /// The scenario and the property that a user means, who may have named a cell of the table of
 /// designs.
 pub(super) fn meant<'a>(
@@ -150,9 +160,9 @@ pub(super) fn meant<'a>(
     (scenario, property): (&str, Option<&'a str>),
     limits: &Limits,
 ) -> Result<(String, Option<&'a str>), Failure> {
-    Ok(cell(families, (scenario, property), limits)?.map_or_else(
+    Ok(cell(families, (scenario, property), limits, &mut ())?.map_or_else(
         || (scenario.to_owned(), property),
-        |cell| (cell.scenario.to_owned(), Some(cell.property)),
+        |(cell, _)| (cell.scenario.to_owned(), Some(cell.property)),
     ))
 }
 

@@ -9,7 +9,7 @@ use std::thread;
 use std::time::Duration;
 
 pub(super) use holdfast_text::http::Request;
-use holdfast_text::http::{TEXT, read_head, response};
+use holdfast_text::http::{read_head, response};
 
 /// The number of connections that may wait for their client. For another one, the oldest is closed,
 /// so that idle ones do not use up the open files.
@@ -24,8 +24,8 @@ const LONGEST_REQUEST: u64 = 1 << 20;
 /// The content type and the body of a response.
 pub(super) type Content = (&'static str, String);
 
-/// Computes the content for a request, or says why there is none.
-type Answer<'a> = dyn Fn(&Request<'_, '_>) -> Result<Content, String> + Sync + 'a;
+/// Computes the status and the content of the response to a request.
+type Answer<'a> = dyn Fn(&Request<'_, '_>) -> (&'static str, Content) + Sync + 'a;
 
 /// A connection whose request has not arrived yet.
 struct Idle(Arc<TcpStream>);
@@ -62,9 +62,9 @@ fn respond(waiting: Arc<Idle>, answer: &Answer<'_>) -> io::Result<()> {
     stream.set_write_timeout(Some(PATIENCE))?;
     let head = read_head(stream, LONGEST_REQUEST)?;
     drop(waiting);
-    let response = response(&head, |request| match answer(request) {
-        Ok((kind, body)) => ("200 OK", kind, body),
-        Err(why) => ("404 Not Found", TEXT, why),
+    let response = response(&head, |request| {
+        let (status, (kind, body)) = answer(request);
+        (status, kind, body)
     });
     stream.write_all(response.as_bytes())?;
     // Closing a socket with an unread body could cut the response off.
@@ -89,7 +89,7 @@ mod tests {
         thread::spawn(move || {
             serve(&listener, &|request| {
                 together.wait();
-                Ok(("text/plain", request.path.unwrap_or_default().to_owned()))
+                ("200 OK", ("text/plain", request.path.unwrap_or_default().to_owned()))
             })
         });
         let connect = |_| {

@@ -18,30 +18,34 @@
 //! Stateright's Explorer can serve only one model, so this server is also what lets a user switch
 //! between scenarios.
 
+mod address;
 mod http;
 mod model;
 mod plain;
 mod open_scenario;
+mod searches;
 mod table;
 
-use std::collections::BTreeMap;
 use std::io::Write;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
+use holdfast_text::http::TEXT;
 use serde_json::Value;
 
 use crate::catalog::{Family, entries, families, find};
 use crate::error::Failure;
 use crate::explore::interrupt;
-use crate::report::html::trace::{Exhibit, Source, film, spelt};
-use crate::report::html::{designs, list};
+use crate::report::html::trace::{Exhibit, film, spelt};
+use crate::report::html::{list, notice};
 use crate::report::{marked, to_show};
 use crate::resources::Limits;
-use crate::scenarios::{explore, nearest};
+use address::{Query, indices, query_of};
 use http::{Content, Request};
-use open_scenario::{OpenScenario, in_turn};
+use open_scenario::OpenScenario;
+use searches::{GRACE, Searches, Unanswered};
+use table::Table;
 
 /// The usual port.
 pub(crate) const PORT: u16 = 3000;
@@ -59,13 +63,14 @@ pub(crate) struct Explorer {
 }
 
 /// What the threads of a server share.
-struct OpenScenarios {
-    families: Vec<Family>,
+struct Server {
+    families: &'static [Family],
     limits: Limits,
     /// The query of the address that was printed at the start, and the scenario that it opens.
     first: Option<(String, Arc<OpenScenario>)>,
     /// The scenarios that were opened, by name and property.
-    opened: Mutex<BTreeMap<(String, String), Arc<OpenScenario>>>,
+    opened: Searches<Arc<OpenScenario>>,
+    table: Table,
 }
 
 /// Serves `exhibit` at the usual port, or else at any, until the process ends.
@@ -104,8 +109,11 @@ impl Explorer {
         let mut address = format!("http://127.0.0.1:{}/", self.port);
         let mut said = "The start page leads to every scenario.".to_owned();
         if let Some(exhibit) = &exhibit {
-            let page = if is_plain { "plain" } else { "" };
-            address += &format!("{page}?{}#/steps/{}", query(exhibit), spelt(exhibit.path()));
+            let (page, path) = match is_plain {
+                true => ("plain", exhibit.path().to_vec()),
+                false => ("", exhibit.whole_path()),
+            };
+            address += &format!("{page}?{}#/steps/{}", query_of(exhibit), spelt(&path));
             said = exhibit.findings.first().map_or_else(String::new, |it| match &it.trace {
                 Some(trace) => format!(
                     "{}: {}\n{}",
@@ -125,144 +133,120 @@ impl Explorer {
             return error.into();
         }
         interrupt::end_process();
-        let first = exhibit.map(|exhibit| (query(&exhibit), OpenScenario::open(exhibit, limits)));
-        let worlds =
-            OpenScenarios { families: families(), limits, first, opened: Mutex::default() };
-        http::serve(&self.listener, &|request| worlds.answer(request))
+        let first =
+            exhibit.map(|exhibit| (query_of(&exhibit), OpenScenario::open(exhibit, limits)));
+        // Searches outlive their requests, and the server never ends.
+        let families = &*Vec::leak(families());
+        let (opened, table) = (Searches::default(), Table::of(families, limits));
+        let server = Server { families, limits, first, opened, table };
+        http::serve(&self.listener, &|request| server.respond(request))
     }
 }
 
-impl OpenScenarios {
-    fn answer(&self, request: &Request<'_, '_>) -> Result<Content, String> {
-        let header = |name: &str| {
-            let found = request.headers.iter().find(|it| it.name.eq_ignore_ascii_case(name));
-            found.map(|it| std::str::from_utf8(it.value).unwrap_or_default())
+impl Server {
+    fn respond(&self, request: &Request<'_, '_>) -> (&'static str, Content) {
+        // A script asks for JSON, and a browser that opens an address for HTML.
+        let is_opened = header(request, "Accept").is_some_and(|it| it.contains("text/html"));
+        let told = |text: String, page: fn(&str) -> String| match is_opened {
+            true => (HTML, page(&text)),
+            false => (TEXT, text),
         };
+        match self.answer(request) {
+            Ok(content) => ("200 OK", content),
+            Err(Unanswered::Running(progress)) => ("202 Accepted", told(progress, notice::waiting)),
+            Err(Unanswered::Refused(reason)) => ("404 Not Found", told(reason, notice::refusal)),
+        }
+    }
+
+    fn answer(&self, request: &Request<'_, '_>) -> Result<Content, Unanswered> {
         // Prevent DNS rebinding, by which a foreign page could reach this port under its own host
         // name.
-        let host = header("Host").map(|host| host.rsplit_once(':').map_or(host, |(name, _)| name));
+        let host =
+            header(request, "Host").map(|it| it.rsplit_once(':').map_or(it, |(name, _)| name));
         if host.is_some_and(|host| !["127.0.0.1", "localhost"].contains(&host)) {
-            return Err("this server answers as 127.0.0.1 or localhost".to_owned());
+            return Err("this server answers as 127.0.0.1 or localhost".into());
         }
         let target = request.path.unwrap_or_default();
-        let (place, query) = target.split_once('?').unwrap_or((target, ""));
+        let (place, spelt) = target.split_once('?').unwrap_or((target, ""));
         let is_page = ["/", "/plain"].contains(&place);
-        let referred = header("Referer")
-            .and_then(|page| page.split_once('?'))
-            .filter(|_| query.is_empty() && !is_page);
-        let query = referred.map_or(query, |(_, query)| query);
+        let referred = header(request, "Referer").and_then(|page| page.split_once('?'));
+        let of_scenario =
+            referred.filter(|_| spelt.is_empty() && !is_page).map_or(spelt, |it| it.1);
+        let query = Query::read(spelt);
         match place {
-            "/list" => return Ok((HTML, self.list())),
-            "/designs" => return Ok((HTML, self.start_page(query)?)),
-            "/cell" => {
-                let [row, property] = ["row", "property"].map(|it| value(query, it));
-                let cell =
-                    table::cell(&self.families, (row.unwrap_or_default(), property), &self.limits);
-                return Ok((JSON, cell.map_err(|it| it.to_string())?.to_string()));
-            }
-            "/evidence" => return Ok((HTML, self.evidence(query).map_err(|it| it.to_string())?)),
-            _ => {}
-        }
-        let Some((query, world)) = self.world(query)? else {
-            let page = is_page.then(|| Ok((HTML, self.start_page(query)?)));
-            return page.unwrap_or_else(|| Err("no scenario is open".to_owned()));
-        };
-        let (room, rest) = place
-            .get(1..)
-            .unwrap_or_default()
-            .split_once('/')
-            .unwrap_or((place.get(1..).unwrap_or_default(), ""));
-        let json = |value: Value| (JSON, value.to_string());
-        match (request.method.unwrap_or_default(), room) {
-            ("GET", "") => Ok((HTML, world.exhibit.page(Source::Server(query)))),
-            ("GET", ".film") => Ok(json(film(&world.film(&indices(rest)?)?))),
-            ("GET", ".picture") => Ok(("image/svg+xml", world.picture(&indices(rest)?)?)),
-            ("POST", ".search") => match indices(rest)?.split_first() {
-                Some((property, path)) => world.search(*property, path).map(json),
-                None => Err("no property is named".to_owned()),
+            "/list" => Ok((HTML, self.list())),
+            "/designs" => self.start_page(&query),
+            "/cell" => Ok((JSON, self.table.cell(&query)?.to_string())),
+            "/evidence" => Ok((HTML, self.table.evidence(&query)?)),
+            _ => match self.scenario(of_scenario)? {
+                Some((query, scenario)) => part(&scenario, query, place),
+                None if is_page => self.start_page(&query),
+                None => Err(format!("there is nothing at {place}").into()),
             },
-            ("GET", ".states") => plain::states(&world, &indices(rest)?).map(json),
-            ("GET", ".status") => Ok(json(plain::status(&world))),
-            // The search has been running since the page asked for its status, and has limits.
-            ("POST", ".runtocompletion") => Ok(json(Value::Null)),
-            ("GET", "plain") => Ok((HTML, world.forward("/")?)),
-            ("GET", "app.css") => Ok(("text/css", world.forward(place)?)),
-            ("GET", "app.js" | "knockout-3.5.0.js") => {
-                Ok(("text/javascript; charset=utf-8", world.forward(place)?))
-            }
-            _ => Err(format!("there is nothing at {place}")),
         }
     }
 
     fn list(&self) -> String {
-        list(&Vec::from_iter(entries(&self.families)))
+        list(&Vec::from_iter(entries(self.families)))
     }
 
     /// The table of designs, or the list of scenarios for a protocol that is not in that table.
-    fn start_page(&self, query: &str) -> Result<String, String> {
-        let page = table::page(&self.families, value(query, "row"), &self.limits);
-        Ok(page.map_err(|it| it.to_string())?.unwrap_or_else(|| self.list()))
+    fn start_page(&self, query: &Query) -> Result<Content, Unanswered> {
+        Ok((HTML, self.table.page(query)?.unwrap_or_else(|| self.list())))
     }
 
-    /// Explores the whole scenario that a query names, and renders the evidence for its property.
-    fn evidence(&self, query: &str) -> Result<String, Failure> {
-        let [scenario, property] = ["scenario", "property"].map(|it| value(query, it));
-        let entry = find(&self.families, scenario.unwrap_or_default())?;
-        let (entry, index) = to_show(entry, property)?;
-        let property = entry.claims[index].0.name;
-        let outcome = in_turn(|| explore(vec![entry], &self.limits, false)).swap_remove(0);
-        Ok(designs::evidence(&outcome, property, "/designs", &format!("/?scenario={}", entry.name)))
-    }
-
-    /// The scenario that `query` selects, with the query under which its page asks for more. A
+    /// The scenario that a query selects, with the query under which its page asks for more. A
     /// scenario is searched when it is first opened.
-    fn world<'a>(&'a self, query: &'a str) -> Result<Option<(&'a str, Arc<OpenScenario>)>, String> {
+    fn scenario<'a>(
+        &'a self,
+        spelt: &'a str,
+    ) -> Result<Option<(&'a str, Arc<OpenScenario>)>, Unanswered> {
         let first = self.first.as_ref().map(|(own, world)| (own.as_str(), Arc::clone(world)));
-        let is_first = first.as_ref().is_some_and(|(own, _)| *own == query);
-        let Some(scenario) = value(query, "scenario").filter(|_| !is_first) else {
-            return Ok(first);
-        };
-        if value(query, "settings").is_some() {
-            return Err("another run printed this address: repeat its command".to_owned());
+        let (is_first, query) =
+            (first.as_ref().is_some_and(|it| it.0 == spelt), Query::read(spelt));
+        let Some(name) = query.name("scenario").filter(|_| !is_first) else { return Ok(first) };
+        if query.name("settings").is_some() {
+            return Err("another run printed this address: repeat its command".into());
         }
-        let property = value(query, "property");
-        let key = (scenario.to_owned(), property.unwrap_or_default().to_owned());
-        let opened = || self.opened.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(world) = opened().get(&key) {
-            return Ok(Some((query, Arc::clone(world))));
+        let (property, families, limits) = (query.name("property"), self.families, self.limits);
+        let opened = self.opened.result(format!("{name} {property:?}"), GRACE, move |watch| {
+            let found = find(families, &name).and_then(|it| to_show(it, property.as_deref()));
+            let (entry, property) = found.map_err(|failure| failure.to_string())?;
+            Ok(OpenScenario::searched(entry, property, limits, watch))
+        })?;
+        Ok(Some((spelt, opened)))
+    }
+}
+
+/// What is at `place` in an open scenario, whose page has this `query`.
+fn part(scenario: &Arc<OpenScenario>, query: &str, place: &str) -> Result<Content, Unanswered> {
+    let after_slash = place.get(1..).unwrap_or_default();
+    let (room, rest) = after_slash.split_once('/').unwrap_or((after_slash, ""));
+    let json = |value: Value| (JSON, value.to_string());
+    let of_a_property = || {
+        let (property, path) = rest.split_once('/').ok_or("no property is named")?;
+        Ok::<_, String>((property, indices(path)?))
+    };
+    Ok(match room {
+        "" => (HTML, scenario.page(query)),
+        ".film" => json(film(&scenario.film(&indices(rest)?)?)),
+        ".picture" => ("image/svg+xml", scenario.picture(&indices(rest)?)?),
+        ".search" => json(scenario.search(of_a_property()?)?),
+        ".ending" => json(scenario.ending(of_a_property()?)?),
+        ".states" => json(plain::states(scenario, &indices(rest)?)?),
+        ".status" => json(plain::status(scenario)),
+        // The search has been running since the page asked for its status, and has limits.
+        ".runtocompletion" => json(Value::Null),
+        "plain" => (HTML, scenario.forward("/")?),
+        "app.css" => ("text/css", scenario.forward(place)?),
+        "app.js" | "knockout-3.5.0.js" => {
+            ("text/javascript; charset=utf-8", scenario.forward(place)?)
         }
-        let entry = find(&self.families, scenario).map_err(|failure| failure.to_string())?;
-        let (entry, property) = to_show(entry, property).map_err(|failure| failure.to_string())?;
-        let judged =
-            in_turn(|| nearest(entry, property, &self.limits)).judged.swap_remove(property);
-        let world = OpenScenario::open(Exhibit::of(entry, vec![judged]), self.limits);
-        Ok(Some((query, Arc::clone(opened().entry(key).or_insert(world)))))
-    }
+        _ => return Err(format!("there is nothing at {place}").into()),
+    })
 }
 
-/// The query that names `exhibit`. A browser keeps its page if only the part after `#` changes, so
-/// two exhibits must not share a query.
-fn query(exhibit: &Exhibit) -> String {
-    let is_special = |it: char| !it.is_ascii_alphanumeric() && !"-_.:/=+,".contains(it);
-    let name = &exhibit.case.name;
-    let mut query = format!("scenario={}", name.replace(is_special, "-"));
-    if let Some(judged) = exhibit.findings.first() {
-        query += &format!("&property={}", judged.statement.name.replace(is_special, "-"));
-    }
-    // The clusters of `ask` and `simulate` depend on flags, so their names do not identify them.
-    if find(&families(), name).is_err() {
-        let settings = format!("{:?}", (&exhibit.question, &exhibit.situation, exhibit.path()));
-        query += &format!("&settings={:08x}", crc32fast::hash(settings.as_bytes()));
-    }
-    query
-}
-
-fn value<'a>(query: &'a str, name: &str) -> Option<&'a str> {
-    query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
-}
-
-fn indices(text: &str) -> Result<Vec<usize>, String> {
-    text.split_terminator('/')
-        .map(|index| index.parse().map_err(|_| format!("{text} is no path")))
-        .collect()
+fn header<'a>(request: &Request<'_, 'a>, name: &str) -> Option<&'a str> {
+    let found = request.headers.iter().find(|it| it.name.eq_ignore_ascii_case(name));
+    found.map(|it| std::str::from_utf8(it.value).unwrap_or_default())
 }

@@ -3,7 +3,7 @@
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
-use std::sync::{Arc, Mutex, Once, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -12,49 +12,71 @@ use serde_json::Value;
 use stateright::Model;
 
 use super::model::{Explored, Paths};
-use crate::explore::{Engine, Exploration, SearchOptions, Sought, Supervisor, Ticket};
-use crate::report::html::trace::{Exhibit, spelt};
+use super::searches::{GRACE, Searches, Unanswered, Watch};
+use crate::catalog::{Case, Entry};
+use crate::explore::{End, Engine, SearchOptions, Sought, Supervisor, Then, Ticket};
+use crate::outcome::harm::with_losses;
+use crate::report::html::trace::{Exhibit, Source, finding, spelt};
 use crate::resources::Limits;
+use crate::scenarios::nearest_under;
 use crate::units::thousands;
-use crate::verdict::Judgement;
+use crate::verdict::{Finding, Judged, Judgement};
 
 /// The time limit of a search from a state, unless `--time` sets another.
 const FROM_HERE: Duration = Duration::from_secs(20);
 
-/// How long a page waits for a server to listen, or for a quick search to end.
+/// How long a page waits for a server to listen.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// Runs one search at a time, so that the memory limit holds for all.
-pub(super) fn in_turn<T>(search: impl FnOnce() -> T) -> T {
-    static SEARCHING: Mutex<()> = Mutex::new(());
-    let _turn = SEARCHING.lock().unwrap_or_else(PoisonError::into_inner);
-    search()
-}
+/// Stateright's page asks for the status every five seconds.
+const STATUS_GRACE: Duration = Duration::from_secs(12);
+
+/// The name of a property, and a path.
+type Place<'a> = (&'a str, Vec<usize>);
 
 pub(super) struct OpenScenario {
     pub(super) exhibit: Exhibit,
     pub(super) paths: Arc<Paths>,
+    /// The case of the films, which also show lost data.
+    filmed: Case,
     limits: Limits,
     /// The address of Stateright's Explorer, once it was started.
     explorer: OnceLock<Result<SocketAddr, String>>,
-    begun: Once,
+    from_states: Searches<Value>,
     /// The search of all states.
-    complete: OnceLock<Judgement>,
+    complete: Searches<Arc<Judgement>>,
 }
 
 impl OpenScenario {
     pub(super) fn open(exhibit: Exhibit, limits: Limits) -> Arc<Self> {
-        let paths = Paths::of(Arc::clone(&exhibit.case.cluster));
-        let (explorer, begun, complete) = (OnceLock::new(), Once::new(), OnceLock::new());
-        Arc::new(Self { exhibit, paths, limits, explorer, begun, complete })
+        let (paths, filmed) =
+            (Paths::of(Arc::clone(&exhibit.case.cluster)), with_losses(&exhibit.case));
+        let (explorer, from_states, complete) = Default::default();
+        Arc::new(Self { exhibit, paths, filmed, limits, explorer, from_states, complete })
+    }
+
+    /// Opens `entry` at the trace of a property, for which it searches.
+    pub(super) fn searched(
+        entry: &Entry,
+        property: usize,
+        limits: Limits,
+        watch: &Watch,
+    ) -> Arc<Self> {
+        let search = |ticket: &_| nearest_under(ticket, entry, property, &limits);
+        let mut found = limited(&limits, limits.time(entry.tier), watch, search);
+        Self::open(Exhibit::of(entry, vec![found.judged.swap_remove(property)]), limits)
+    }
+
+    pub(super) fn page(&self, query: &str) -> String {
+        self.exhibit.page(Source::Server(query))
     }
 
     pub(super) fn film(&self, path: &[usize]) -> Result<Film, String> {
-        self.exhibit.case.cluster.film(path).ok_or_else(|| no_path(path))
+        self.filmed.cluster.film(path).ok_or_else(|| no_path(path))
     }
 
     pub(super) fn picture(&self, path: &[usize]) -> Result<String, String> {
-        let mut film = self.film(path)?;
+        let mut film = self.exhibit.case.cluster.film(path).ok_or_else(|| no_path(path))?;
         let violated = film.frames.last().and_then(|frame| frame.violations.first());
         film = violated.and_then(|(property, _)| film.finished(*property)).unwrap_or(film);
         let traces = self.exhibit.findings.iter().filter_map(|judged| judged.trace.as_ref());
@@ -64,56 +86,77 @@ impl OpenScenario {
         Ok(film.svg(violation.map(|(_, what)| format!("✗ {what}.")).as_deref()))
     }
 
-    /// The shortest trace from the end of `path` to the violation or witness of a property.
-    pub(super) fn search(&self, property: usize, path: &[usize]) -> Result<Value, String> {
-        let case = &self.exhibit.case;
-        case.statements.get(property).ok_or("there is no such property")?;
-        let sought = Sought::Nearest(vec![property]);
-        let time = self.limits.time.unwrap_or(FROM_HERE);
-        case.cluster.choices(path).ok_or_else(|| no_path(path))?;
-        let options = SearchOptions::by(Engine::After(path));
-        let judgement = self.judged(time, |ticket| case.cluster.explore(&sought, options, ticket));
-        let (judged, states) =
-            (&judgement.judged[property], thousands(judgement.exploration.states));
-        let mut found = self.exhibit.finding(judged);
-        if judged.trace.is_none() {
-            found["verdict"] = match judgement.truncated() {
-                Some(cause) => format!("not decided, {cause} after {states} states"),
-                None => format!(
-                    "{} in all {states} states that can follow within the bounds",
-                    judged.finding
-                ),
+    /// The shortest trace from the end of a path to the violation or witness of a property.
+    pub(super) fn search(self: &Arc<Self>, (name, path): Place<'_>) -> Result<Value, Unanswered> {
+        let (own, property) = (Arc::clone(self), self.property(name)?);
+        self.paths.choices(&path).ok_or_else(|| no_path(&path))?;
+        self.from_states.result(format!("{name} {path:?}"), GRACE, move |watch| {
+            let (sought, options) =
+                (Sought::Nearest(vec![property]), SearchOptions::by(Engine::After(&path)));
+            let judgement =
+                own.judged(own.limits.time.unwrap_or(FROM_HERE), watch, &sought, options);
+            let (judged, states) =
+                (&judgement.judged[property], thousands(judgement.exploration.states));
+            let mut found = finding(&own.exhibit.case, judged);
+            if judged.trace.is_none() {
+                found["verdict"] = match judgement.truncated() {
+                    Some(cause) => format!("not decided, {cause} after {states} states"),
+                    None => format!(
+                        "{} in all {states} states that can follow within the bounds",
+                        judged.finding
+                    ),
+                }
+                .into();
             }
-            .into();
-        }
-        Ok(found)
+            Ok(found)
+        })
     }
 
-    /// The search of all states, if it has ended. The first call begins it, and waits a moment.
-    pub(super) fn complete(self: &Arc<Self>) -> Option<&Judgement> {
-        self.begun.call_once(|| {
-            let world = Arc::clone(self);
-            thread::spawn(move || {
-                let (cluster, threads) =
-                    (&world.exhibit.case.cluster, world.limits.of_a_question().threads);
-                let options = SearchOptions::default().threads(threads);
-                let search = |ticket: &_| cluster.explore(&Sought::Everything, options, ticket);
-                world.complete.set(world.judged(world.limits.time(Tier::Quick), search)).is_ok()
-            });
-            eventually(|| self.complete.get());
-        });
-        self.complete.get()
+    /// The finding with which a path ends for a property, or null if it shows nothing about it.
+    pub(super) fn ending(self: &Arc<Self>, (name, path): Place<'_>) -> Result<Value, Unanswered> {
+        let (case, property) = (&self.exhibit.case, self.property(name)?);
+        let Some(trace) = case.cluster.retrace(&path, property) else { return Ok(Value::Null) };
+        // Only a search shows that no way leads on from a state.
+        if trace.then == Then::NoWay
+            && self.search((name, path.clone()))?["path"] != Value::from(path)
+        {
+            return Ok(Value::Null);
+        }
+        let statement = case.statements[property];
+        let found = Finding::new(statement.kind, Some(&trace), &End::Satisfied);
+        Ok(finding(case, &Judged { statement, claimed: None, finding: found, trace: Some(trace) }))
+    }
+
+    fn property(&self, name: &str) -> Result<usize, String> {
+        let at = self.exhibit.case.statements.iter().position(|it| it.name == name);
+        at.ok_or_else(|| format!("the scenario has no property {name}"))
+    }
+
+    /// The search of all states, if it has ended. It runs for as long as a page calls this.
+    pub(super) fn complete(self: &Arc<Self>) -> Option<Arc<Judgement>> {
+        let own = Arc::clone(self);
+        let search = move |watch: &_| {
+            let options = SearchOptions::default().threads(own.limits.of_a_question().threads);
+            Ok(Arc::new(own.judged(
+                own.limits.time(Tier::Quick),
+                watch,
+                &Sought::Everything,
+                options,
+            )))
+        };
+        self.complete.result(String::new(), STATUS_GRACE, search).ok()
     }
 
     fn judged(
         &self,
         time: Duration,
-        search: impl FnOnce(&Arc<Ticket>) -> Exploration,
+        watch: &Watch,
+        sought: &Sought,
+        options: SearchOptions<'_>,
     ) -> Judgement {
-        let memory = self.limits.resources(std::iter::empty(), false).memory;
-        let found = in_turn(|| search(&Supervisor::new(memory).watch(time)));
-        let unclaimed = self.exhibit.case.statements.iter().map(|statement| (*statement, None));
-        Judgement::new(found, unclaimed)
+        let Case { cluster, statements, .. } = &self.exhibit.case;
+        let found = limited(&self.limits, time, watch, |it| cluster.explore(sought, options, it));
+        Judgement::new(found, statements.iter().map(|statement| (*statement, None)))
     }
 
     /// Fetches the path `place` from Stateright's Explorer, which is started on first use.
@@ -134,6 +177,19 @@ impl OpenScenario {
         let listens = eventually(|| TcpStream::connect(address).ok());
         listens.map(|_| address).ok_or_else(|| io::Error::other("it does not listen"))
     }
+}
+
+/// Runs `search` for at most `time`. The memory limit is that of the process, so it holds for all
+/// searches together.
+fn limited<T>(
+    limits: &Limits,
+    time: Duration,
+    watch: &Watch,
+    search: impl FnOnce(&Arc<Ticket>) -> T,
+) -> T {
+    let supervisor = Supervisor::new(limits.resources(std::iter::empty(), false).memory);
+    let ticket = supervisor.watch(time);
+    watch.over(&ticket, || search(&ticket))
 }
 
 /// The first result within [`PATIENCE`].

@@ -57,6 +57,7 @@ fn in_state(world: &OpenScenario, path: &[usize]) -> Value {
 /// that was exhausted.
 pub(super) fn status(world: &Arc<OpenScenario>) -> Value {
     let (exhibit, complete) = (&world.exhibit, world.complete());
+    let complete = complete.as_deref();
     let properties = exhibit.case.statements.iter().map(|statement| {
         let by_all = || known(&complete?.judged, statement);
         property(statement, known(&exhibit.findings, statement).or_else(by_all))

@@ -1,6 +1,7 @@
 //! The result of one scenario, and how it differs from the scenario's claims.
 
 pub(crate) mod differences;
+pub(crate) mod harm;
 pub(crate) mod locate;
 mod wording;
 

@@ -93,7 +93,7 @@ pub(crate) fn write(designs: &Designs, width: usize, out: &mut dyn Write) -> io:
 
 pub(super) fn json(designs: &Designs) -> Value {
     let cells = designs.cells().map(
-        |(row, Cell { guarantee, scenario, property, answer, words, trials })| {
+        |(row, Cell { guarantee, scenario, property, answer, words, trials, .. })| {
             let (verdict, steps) = match answer {
                 Answer::Fails(steps) => ("fails", Some(steps)),
                 Answer::Proved => ("proved", None),

@@ -2,6 +2,7 @@
 //! Reports show this property unless the user names another.
 
 use holdfast_cluster::Verdict;
+use holdfast_cluster::designs::{TRIALS, WRITABLE};
 
 use crate::catalog::Entry;
 use crate::error::Failure;
@@ -14,7 +15,20 @@ use crate::verdict::{Kind, Statement};
 /// besides a liveness property.
 #[must_use]
 pub fn known_for(entry: &Entry) -> usize {
-    chosen(&entry.claims)
+    of_a_trial(entry).unwrap_or_else(|| chosen(&entry.claims))
+}
+
+/// A trial of the table of designs checks several columns, but asks about the first. Where it also
+/// asks whether writes go on, that is the answer unless a write is lost.
+fn of_a_trial(entry: &Entry) -> Option<usize> {
+    let name = entry.name.strip_prefix("design-")?.split('+').next()?;
+    let trials =
+        TRIALS.iter().filter(|it| name.strip_suffix(it.name).is_some_and(|it| it.ends_with('-')));
+    let asked = trials.max_by_key(|it| it.name.len())?.properties;
+    let at = |name: &str| entry.claims.iter().position(|it| it.0.name == name);
+    let first = at(asked.first()?)?;
+    let is_about_writing = asked.contains(&WRITABLE) && entry.claims[first].1 == Verdict::Holds;
+    if is_about_writing { at(WRITABLE) } else { Some(first) }
 }
 
 fn chosen(claims: &[(Statement, Verdict)]) -> usize {

@@ -50,8 +50,8 @@ pub(crate) use summary::Remarks;
 pub(crate) use summary::in_full;
 pub use summary::summary;
 pub(crate) use tone::{Tone, styled};
-pub(crate) use trace::replicas;
 pub use trace::{list, steps, steps_to};
+pub(crate) use trace::{replicas, steps_to_harm};
 
 pub use crate::markdown::cell;
 pub(crate) use crate::markdown::table as markdown_table;

@@ -22,6 +22,7 @@ use crate::describe::configuration;
 use crate::designs::{Answer, Designs};
 use crate::explore::{Cause as Ending, Trace};
 use crate::outcome::differences::{Difference, Gravity};
+use crate::outcome::harm::Harm;
 use crate::outcome::locate::Locate;
 use crate::units::{seconds, thousands};
 use crate::verdict::{Judged, Status};
@@ -301,7 +302,11 @@ pub(crate) fn in_full(
         // The violation is not in the last state of the trace, so a sentence about that state would
         // mislead.
         true => trace::brief(&Trace { violation: None, ..found.clone() }, width),
-        false => trace::brief(found, width),
+        false => {
+            let harm = judged.and_then(|it| Harm::after(&entry.case(), it));
+            let rest = harm.map(|it| trace::briefly_to_harm(found, &it, width));
+            trace::brief(found, width) + &rest.unwrap_or_default()
+        }
     });
     for part in trace.into_iter().chain([diagnosed.in_full(width)]).filter(|it| !it.is_empty()) {
         writeln!(out, "{part}")?;

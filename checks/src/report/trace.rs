@@ -4,6 +4,7 @@ use holdfast_cluster::{Field, Film, Row};
 
 use super::{columns, wrap_whole};
 use crate::explore::Trace;
+use crate::outcome::harm::Harm;
 use crate::spelling::capitalised;
 
 /// The maximum number of steps with effects in a summary.
@@ -12,7 +13,7 @@ const FEW_STEPS: usize = 16;
 /// The steps for a terminal. Effects are on lines of their own.
 #[must_use]
 pub fn steps(trace: &Trace) -> String {
-    signed(trace, " ")
+    signed(trace, 0, " ")
 }
 
 /// Like [`steps`], but marks the last step with the sign that `finding` begins with, and appends
@@ -20,15 +21,33 @@ pub fn steps(trace: &Trace) -> String {
 #[must_use]
 pub fn steps_to(trace: &Trace, finding: &str) -> String {
     let sign: String = finding.chars().take(1).collect();
-    format!("{}{finding}\n", signed(trace, &sign))
+    format!("{}{finding}\n", signed(trace, 0, &sign))
 }
 
-/// The steps with `sign` before the last one, unless steps repeat for ever.
-fn signed(trace: &Trace, sign: &str) -> String {
+/// The sentence between the steps to a lemma's violation and those to its harm.
+const GOES_ON: &str = "The run can go on until data is lost or an answer is wrong:";
+
+/// Like [`steps_to`], for the steps that follow those of the `lemma`.
+pub(crate) fn steps_to_harm(lemma: &Trace, harm: &Harm) -> String {
+    let steps = signed(&harm.trace, lemma.length(), "✗");
+    let start = if steps.is_empty() { "The same step also has this effect:" } else { GOES_ON };
+    format!("{start}\n{steps}{}\n", harm.told())
+}
+
+/// Like [`brief`], for the steps that follow those of the `lemma`.
+pub(super) fn briefly_to_harm(lemma: &Trace, harm: &Harm, width: usize) -> String {
+    let start =
+        if harm.trace.length() > lemma.length() { format!("  {GOES_ON}\n") } else { String::new() };
+    start + &brief_from(&harm.trace, lemma.length(), width)
+}
+
+/// The steps from the index `first` on, with `sign` before the last one, unless steps repeat for
+/// ever.
+fn signed(trace: &Trace, first: usize, sign: &str) -> String {
     let last = trace.story.moments.len();
     let width = last.to_string().len();
     let mut out = String::new();
-    for (index, moment) in trace.story.moments.iter().enumerate() {
+    for (index, moment) in trace.story.moments.iter().enumerate().skip(first) {
         if trace.story.begins_cycle(index) {
             out.push_str("  and then for ever:\n");
         }
@@ -56,13 +75,17 @@ fn divider(trace: &Trace, index: usize) -> Option<String> {
 /// The steps in lines of `width` characters, with changed states but without sent messages. Long
 /// traces have neither.
 pub(super) fn brief(trace: &Trace, width: usize) -> String {
+    brief_from(trace, 0, width)
+}
+
+fn brief_from(trace: &Trace, first: usize, width: usize) -> String {
     let moments = &trace.story.moments;
     let digits = moments.len().to_string().len();
     let indent = " ".repeat(digits + 4);
     let lines = |words: &str| wrap_whole(words, width.saturating_sub(indent.len()));
     let wrapped = |words: &str| lines(words).join(&format!("\n{indent}"));
     let mut out = String::new();
-    for (index, moment) in moments.iter().enumerate() {
+    for (index, moment) in moments.iter().enumerate().skip(first) {
         if trace.story.begins_cycle(index) {
             out.push_str("  and then for ever:\n");
         }
@@ -71,7 +94,7 @@ pub(super) fn brief(trace: &Trace, width: usize) -> String {
         let mut words = moment.headline.clone();
         if let Some(divider) = divider(trace, index) {
             words = format!("{divider} {}", moment.changes.concat());
-        } else if (moments.len() <= FEW_STEPS || is_last) && !moment.changes.is_empty() {
+        } else if (moments.len() - first <= FEW_STEPS || is_last) && !moment.changes.is_empty() {
             words.push_str(&format!(": {}", moment.changes.join("; ")));
         }
         out += &format!("{sign} {:>digits$}. {}\n", index + 1, wrapped(&words));

@@ -205,6 +205,16 @@ mod tests {
 /// Explores scenarios within `limits`. With `fail_fast`, it stops at the first difference from a
 /// claim.
 pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
+    observed(&entries, limits, fail_fast, &mut ())
+}
+
+/// Like [`explore`], for an `observer` that follows the searches and may stop them.
+pub(crate) fn observed<'a>(
+    entries: &[&'a Entry],
+    limits: &Limits,
+    fail_fast: bool,
+    observer: &mut dyn Observer,
+) -> Vec<Outcome<'a>> {
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), fail_fast);
-    outcomes(&entries, schedule::run(&jobs(&entries, limits, is_own()), resources, &(), &mut ()))
+    outcomes(entries, schedule::run(&jobs(entries, limits, is_own()), resources, &(), observer))
 }

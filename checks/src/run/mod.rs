@@ -137,7 +137,7 @@ fn perform<'a>(
         Stage::Table => {
             explore(Part::Table);
             if is_own() && plan.options.filter.is_none() {
-                let designs = Designs::searched(plan.whole(), &plan.options.limits)?;
+                let designs = Designs::searched(plan.whole(), &plan.options.limits, &mut ())?;
                 findings.own_designs = Some(designs).filter(|it| !it.0.is_empty());
             }
         }

@@ -159,6 +159,32 @@ impl Browser {
         found.as_str().expect("it is text").to_owned()
     }
 
+    /// The address and the text of a trace's page, once it waits for nothing.
+    pub(crate) fn settled(&mut self) -> (String, String) {
+        let both = "JSON.stringify([location.href, document.body.innerText])";
+        let both =
+            self.awaited(&format!("document.body?.dataset.shown == location.href && {both}"));
+        serde_json::from_str(both.as_str().expect("it is text")).expect("it is JSON")
+    }
+
+    /// Presses Back, unless that would leave the page at `address`.
+    pub(crate) fn back_within(&mut self, address: &str) {
+        let history = self.call("Page.getNavigationHistory", &json!({}));
+        let at = history["currentIndex"].as_u64().expect("an index") as usize;
+        let before = &history["entries"][at.saturating_sub(1)];
+        let page = address.split('#').next().expect("it has a start");
+        if let Some(address) = before["url"].as_str().filter(|it| it.starts_with(page)) {
+            self.call("Page.navigateToHistoryEntry", &json!({ "entryId": before["id"] }));
+            self.awaited(&format!("location.href == {address:?}"));
+        }
+    }
+
+    pub(crate) fn resize(&mut self, width: u32, height: u32) {
+        let size =
+            json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": false });
+        self.call("Emulation.setDeviceMetricsOverride", &size);
+    }
+
     pub(crate) fn press(&mut self, key: &str) {
         self.call("Input.dispatchKeyEvent", &json!({ "type": "keyDown", "key": key }));
     }
@@ -174,15 +200,26 @@ impl Browser {
     /// Checks the counterexample of `property`: on both pages its last state is violated, the one
     /// before is not, and another branch can be taken.
     pub(crate) fn assert_counterexample(&mut self, served: &Served, property: &str) {
-        let (row, steps) = (format!("[data-property={property}]"), served.path.len() - 1);
+        let row = format!("[data-property={property}]");
         self.open(&served.address("", 0));
         self.shows(&row, &format!("✗ {property}: violated"));
-        let finding = self.shows("#finding", property);
-        let happened = finding.lines().next().expect("it has a line");
+        let verdict = format!("{property}: violated in ");
+        let finding = self.shows("#finding", &verdict);
         assert!(
-            happened.starts_with("✗ ") && self.shows("#replicas", " 0").lines().count() > 1,
+            finding.starts_with("✗ ") && self.shows("#replicas", " 0").lines().count() > 1,
             "{finding}"
         );
+        // The path of a lemma goes on to the harm, which then has the first line.
+        let (before, after) = finding.split_once(&verdict).expect("it is shown");
+        let ((steps, _), (_, lemma)) =
+            after.split_once(' ').zip(after.split_once(". ")).expect("a sentence");
+        let steps: usize = steps.parse().expect("a number");
+        let happened = if before.ends_with("first to fail is ") {
+            lemma
+        } else {
+            before.lines().next().expect("a line")
+        };
+        let beyond = served.path.len() - 1 - steps;
         // The steps of a calm period may follow those of the search.
         self.click("#steps button", &format!("(text) => parseInt(text) == {}", steps - 1));
         self.shows(&row, &format!("✓ {property}"));
@@ -198,17 +235,14 @@ impl Browser {
             self.awaited(&format!("document.querySelector('#when').innerText != {when:?}"));
         }
         self.click("#choices button", "(text) => !text.startsWith('→')");
-        self.shows("#finding", " path");
-        let branch = self.awaited("location.href");
-        assert!(
-            !served.address("", 0).starts_with(branch.as_str().expect("an address")),
-            "{branch}"
-        );
+        let (branch, _) = self.settled();
+        let (path, _) = branch.rsplit_once("?step=").expect("a step is selected");
+        assert!(!served.address("", 0).starts_with(path), "{branch}");
 
-        self.open(&served.address("plain", 0));
+        self.open(&served.address("plain", beyond));
         self.shows("body", &format!("Counterexample found: Always {property}"));
         self.shows("body", happened);
-        self.open(&served.address("plain", 1));
+        self.open(&served.address("plain", beyond + 1));
         assert!(!self.shows("body", &format!("Step {steps}: ")).contains(happened), "{happened}");
     }
 }

@@ -46,7 +46,7 @@ fn a_leaderless_file_is_parsed_completely() {
 fn errors_in_a_leaderless_file_are_reported_with_line_and_field() {
     let table = [
         ("w = 2", "w = 4", "line 7, policies.w: \"4\" does not fit: a key has 3 homes"),
-        ("w = 2", "w = 0", "line 7, policies.w: \"0\" is not possible: 0 is not in 1..=16"),
+        ("w = 2", "w = 0", "line 7, policies.w: \"0\" is not possible: 0 is not between 1 and 16"),
         ("n = 3", "n = 4", "line 6, policies.n: \"4\" does not fit: there are 3 replicas"),
         (
             "w = 2",

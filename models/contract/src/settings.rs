@@ -120,7 +120,7 @@ impl<C: 'static> Setting<C> {
         let set = move |of: &mut C, text: &str| match text.parse::<i64>() {
             Ok(number) if !range.contains(&number) => Err(match (range.start(), range.end()) {
                 (least, &i64::MAX) => format!("{least} at least"),
-                (least, most) => format!("{number} is not in {least}..={most}"),
+                (least, most) => format!("{number} is not between {least} and {most}"),
             }),
             Ok(_) | Err(_) => set(of, text),
         };

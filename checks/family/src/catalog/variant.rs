@@ -15,7 +15,7 @@ use std::path::Path;
 use holdfast_cluster::designs::{TRIALS, Trial};
 use holdfast_cluster::interned;
 use holdfast_cluster_file::Source;
-use holdfast_contract::settings::Design;
+use holdfast_contract::settings::{Design, GivenUp};
 
 use super::{Configuration, Entry, Family};
 use crate::configuration::occasion::{Occasion, OccasionKind};
@@ -148,16 +148,27 @@ impl<'a> Variant<'a> {
         Some(run(Some((found.environment, found.clients))))
     }
 
+    /// Why the settings give up `property` under some faults, if they do.
+    #[must_use]
+    pub fn limit(&self, property: &str) -> Option<GivenUp> {
+        // `gives_up` has one reason for each property.
+        self.configuration.gives_up().into_iter().find(|it| it.property == property)
+    }
+
+    /// Whether the changes have caused the [limit](Self::limit) on `property`.
+    #[must_use]
+    pub fn has_a_new_limit(&self, property: &str) -> bool {
+        let origin = Self::new(self.family, self.origin, std::iter::empty());
+        let limit = self.limit(property);
+        limit.is_some() && origin.is_ok_and(|it| it.limit(property) != limit)
+    }
+
     /// Whether the changes give up `property` under faults that a trial has. The trial may still
     /// find no counterexample, for example because it is too short for a lease to run out.
     #[must_use]
     pub fn newly_gives_up(&self, property: &str) -> bool {
-        // `gives_up` has one reason for each property.
-        let limit =
-            |of: &Self| of.configuration.gives_up().into_iter().find(|it| it.property == property);
-        let origin = Self::new(self.family, self.origin, std::iter::empty());
         let mut trials = TRIALS.iter().filter(|it| it.properties.contains(&property));
-        origin.is_ok_and(|it| limit(&it) != limit(self))
+        self.has_a_new_limit(property)
             && trials.any(|it| {
                 let promised = self.configuration.promised(property, it.environment, it.clients);
                 matches!(promised, Promised::Elsewhere(_))
@@ -191,6 +202,6 @@ impl<'a> Variant<'a> {
     pub fn cluster_file(&self) -> Result<String, Failure> {
         let text = self.configuration.cluster_file(&self.changes);
         let read = self.family.in_cluster_file(&Source::new(Path::new("cluster.toml"), &text), &[]);
-        read.map(|_| text.clone()).map_err(|error| Failure::Usage(error.to_string()))
+        read.map(|_| text.clone()).map_err(|error| Failure::Usage(error.problem))
     }
 }

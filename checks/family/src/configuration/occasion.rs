@@ -39,9 +39,12 @@ pub(crate) fn entry<P: Protocols>(question: &Question<P>, occasion: &Occasion<'_
         OccasionKind::Trial(trial) => {
             let (environment, checked) = of_trial(occasion.origin, trial);
             let read = trial.properties.contains(&FRESH).then_some(Property::A_READ_IS_ANSWERED);
-            let witnesses = [Property::EVERY_UPDATE_IS_ACKNOWLEDGED].into_iter().chain(read);
+            let mut witnesses = vec![Property::EVERY_UPDATE_IS_ACKNOWLEDGED];
+            witnesses.extend(read);
+            let mut more = common_witnesses(trial);
+            more.retain(|it| witnesses.iter().all(|known| known.name != it.name));
             let environment = protocol.patient(environment, trial.clients);
-            (environment, trial.clients, witnesses.chain(checked).collect())
+            (environment, trial.clients, [witnesses, more, checked].concat())
         }
         OccasionKind::Workloads(workloads) => {
             let clients = workloads.clients(&protocol);
@@ -68,6 +71,26 @@ pub(crate) fn entry<P: Protocols>(question: &Question<P>, occasion: &Occasion<'_
     Entry::new(VARIANTS, &scenario, P::table().as_ref())
 }
 
+/// The witnesses that every written row of the protocol reaches in `trial`, such as a failover.
+/// Those of single rows, such as a kept hint, depend on settings that a user may have changed.
+fn common_witnesses<P: Protocols>(trial: &Trial) -> Vec<Property<P>> {
+    let designs = P::deployment().into_iter().flat_map(|it| it.designs);
+    let reached = designs.filter_map(|design| {
+        let claims = written::<P>(design.name, trial)?.verdicts.iter();
+        Some(Vec::from_iter(claims.filter(|it| it.1 == Verdict::Reached).map(|it| it.0)))
+    });
+    let common = reached.reduce(|mut common, own| {
+        common.retain(|it| own.iter().any(|other| other.name == it.name));
+        common
+    });
+    common.unwrap_or_default()
+}
+
+fn written<P: Protocols>(design: &str, trial: &Trial) -> Option<&'static Scenario<P>> {
+    let name = format!("design-{design}-{}", trial.name);
+    P::sections().iter().flat_map(|it| it.scenarios).find(|it| it.name == name)
+}
+
 /// The workloads of `trials` for a question, as they are in the protocol's first row.
 pub(super) fn trials<'a, P: Protocols>(
     world: &World,
@@ -84,8 +107,7 @@ pub(super) fn trials<'a, P: Protocols>(
 /// The faults and properties of `trial`, as the written row of `origin` has them. Without such a
 /// row, convergence is checked in the calm period, because that search always ends.
 fn of_trial<P: Protocols>(origin: &str, trial: &Trial) -> (Environment, Vec<Property<P>>) {
-    let name = format!("design-{origin}-{}", trial.name);
-    let written = P::sections().iter().flat_map(|it| it.scenarios).find(|it| it.name == name);
+    let written = written::<P>(origin, trial);
     let environment = match written {
         Some(scenario) => scenario.environment,
         None if trial.properties == [CONVERGENCE.0] => A_LOSS_UNTIL_CALM,

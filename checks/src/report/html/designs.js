@@ -1,28 +1,29 @@
 "use strict";
-// Puts the changed settings of a row into the address, and fetches that row cell by cell.
+// Fetches the cells of a changed row, and lets the focus survive a submit of its form.
 const form = document.querySelector("form");
-form?.addEventListener("submit", (event) => {
-  event.preventDefault();
-  const isChanged = ({ value, dataset }) => (value !== dataset.shown || "chosen" in dataset) && value !== dataset.usual;
-  const spelt = (text) => encodeURIComponent(text.trim()).replace(/%(3D|2C|2F)/g, decodeURIComponent);
-  const changes = [...form.querySelectorAll("[name]")].filter(isChanged).map((it) => `+${it.name}=${spelt(it.value)}`);
-  location.href = `/designs?row=design-${form.dataset.row}${changes.join("")}`;
+form?.addEventListener("submit", () => {
+  form.action = `/designs#${form.contains(document.activeElement) && document.activeElement.id || "show"}`;
 });
-(document.getElementById("variant") ?? form)?.scrollIntoView({ block: "center" });
 
 (async () => {
-  const kind = (words) => words.replace("proved", "holds").replace("†", "");
-  for (const cell of document.querySelectorAll("[data-from]")) {
+  const cells = document.querySelectorAll("[data-from]");
+  if (cells.length === 0) return;
+  const kind = (words) => words.replace("proved", "holds");
+  const made = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  const stop = new AbortController();
+  const [progress, text] = [made("p", { id: "progress", role: "status" }), made("span", { textContent: "Searching …" })];
+  progress.append(text, made("button", { textContent: "Cancel", onclick: () => stop.abort() }));
+  form.before(progress);
+  for (const cell of cells) {
     cell.textContent = "searching …";
     try {
-      const answer = await fetch(cell.dataset.from);
-      if (!answer.ok) throw new Error(await answer.text());
-      const { words, tone, address } = await answer.json();
+      const { words, tone, address } = await result(cell.dataset.from, stop.signal, (told) => { text.textContent = `Searching: ${told}.`; });
       const isChanged = kind(words) !== kind(cell.dataset.was);
-      cell.replaceChildren(Object.assign(document.createElement("a"), { href: address, className: tone, textContent: words }));
+      cell.replaceChildren(made("a", { href: address, className: tone, textContent: words }));
       Object.assign(cell, { className: isChanged ? "changed" : "", title: isChanged ? `The row above says: ${cell.dataset.was}` : "" });
     } catch (error) {
-      Object.assign(cell, { className: "open", textContent: "not decided", title: error.message });
+      Object.assign(cell, { className: "open", textContent: stop.signal.aborted ? "cancelled" : `not decided: ${error.message}` });
     }
   }
+  progress.remove();
 })();

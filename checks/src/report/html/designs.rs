@@ -1,39 +1,58 @@
-//! The table of designs as a page, and the pages that its cells open: a trace for a guarantee that
-//! fails, and the evidence for any other.
+//! The table of designs as a page. A cell opens a trace if its guarantee fails, and otherwise its
+//! evidence.
 
 use std::path::Path;
 
-use holdfast_cluster::Verdict;
-
+use super::evidence::{self, Grounds};
 use super::trace::{Exhibit, Source};
-use super::{escaped, scenario, tone, whole};
-use crate::catalog::program;
+use super::{SERVER_JS, escaped, scenario, whole};
 use crate::designs::{Answer, Cell, Designs, Row};
 use crate::error::Failure;
 use crate::files;
-use crate::report::designs::{CALM, FAULTS, LEGEND, headings, milliseconds};
-use crate::report::{Outcome, marked, rule, steps_to};
-use crate::units::thousands;
-use crate::verdict::{Finding, Judged, qualified};
+use crate::report::Outcome;
+use crate::report::designs::{headings, milliseconds};
 
 /// The table's file in a site.
 pub(super) const FILE: &str = "designs.html";
 
-/// The common style turns rows into blocks in a narrow window. This table needs its columns, so it
-/// scrolls instead.
-const CSS: &str = ".designs{overflow-x:auto}.designs thead{display:table-header-group}\
-    .designs tr{display:table-row}\
-    .designs td{display:table-cell;padding:.4rem .6rem .4rem 0;white-space:nowrap;\
-    border-bottom:1px solid var(--edge)}\
-    .designs tbody th{white-space:nowrap}.opened th[scope=row]{white-space:normal}\
-    .designs tbody th[scope=row]{color:var(--ink)}pre{white-space:pre-wrap}summary{cursor:pointer}\
-    .designs th a{color:inherit;text-decoration-style:dotted}.opened{background:var(--note)}\
-    .designs .opened td[colspan]{white-space:normal}.opened p{margin:0 0 .4rem}\
-    .opened label{display:inline-block;margin:.15rem .6rem .15rem 0}.opened details{margin-top:.4rem}\
-    .opened input{width:4.5rem}.opened input,.opened select,.opened button{padding:.2rem .5rem;\
-    background:var(--paper)}.changed{font-weight:600}.changed::after{content:\" ◀\"}";
-
+const CSS: &str = include_str!("designs.css");
 const JS: &str = include_str!("designs.js");
+
+/// What each heading of the table means.
+const MEANINGS: [&str; 6] = [
+    "after a failover, clock skew or a lost machine",
+    "whoever can serve knows every acknowledged write",
+    "all copies become equal once faults end",
+    "they return the last acknowledged write",
+    "clients can still write every key",
+    "at the leader's site, and 80 ms away",
+];
+
+const LEGEND: [(&str, &str); 7] = [
+    (
+        "holds, yes",
+        "True in every reachable state of a small cluster. With *, only some orders of steps were tried.",
+    ),
+    ("proved", "True for any cluster size, by a theorem about an abstraction of the code."),
+    ("no, loses", "The design gives this up. It is not a bug."),
+    ("some keys", "Only the keys whose home is still up can be written."),
+    ("not decided", "A search ran out of time, or never reached the case in question."),
+    (
+        "ABD",
+        "Quorums in which a write first asks for the latest version (Attiya, Bar-Noy and Dolev).",
+    ),
+    ("CRDTs", "Data types whose concurrent updates merge without a conflict."),
+];
+
+/// The legend of a row with changed settings.
+const OF_CHANGES: [(&str, &str); 3] = [
+    ("◀", "The cell differs from the one above it."),
+    (
+        "†",
+        "The settings give this up under faults that no trial shows. The cell's page says which.",
+    ),
+    ("not guaranteed", "A counterexample is known, but the trials are too short for it."),
+];
 
 /// Writes the table and the page of each cell. `outcomes` has the scenarios of all cells.
 pub(super) fn site(
@@ -41,67 +60,81 @@ pub(super) fn site(
     outcomes: &[Outcome<'_>],
     folder: &Path,
 ) -> Result<(), Failure> {
-    let file = |cell: &Cell| format!("{}-{}.html", cell.scenario, cell.property);
+    let file = |_: &Row, cell: &Cell| format!("{}-{}.html", cell.scenario, cell.property);
     for (row, cell) in designs.cells() {
-        let mut outcomes = outcomes.iter().chain(&row.searched);
-        let Some(outcome) = outcomes.find(|it| it.entry.name == cell.scenario) else { continue };
-        if !row.searched.is_empty() {
-            files::write(&folder.join(format!("{}.html", cell.scenario)), &scenario(outcome))?;
+        let find = |name| outcomes.iter().chain(&row.searched).find(|it| it.entry.name == name);
+        let Some(outcome) = find(cell.scenario) else { continue };
+        let mut names = Vec::from_iter(cell.trials.iter().map(|it| it.0));
+        names.extend((!names.contains(&cell.scenario)).then_some(cell.scenario));
+        let trials =
+            Vec::from_iter(names.into_iter().filter_map(find).map(|it| (it.entry, Some(it))));
+        for outcome in trials.iter().filter_map(|it| it.1).filter(|_| !row.searched.is_empty()) {
+            files::write(&folder.join(format!("{}.html", outcome.entry.name)), &scenario(outcome))?;
         }
         let page = match (cell.answer, outcome.entry.selected(cell.property)) {
             (Answer::Fails(_), Some(index)) => {
                 let findings = vec![outcome.judgement.judged[index].clone()];
                 Exhibit::of(outcome.entry, findings).page(Source::Cell)
             }
-            (_, _) => evidence(outcome, cell.property, FILE, &format!("{}.html", cell.scenario)),
+            (_, _) => {
+                let grounds =
+                    Grounds { design: row.design.title, about: row.design.about, cell, trials };
+                evidence::page(&grounds, FILE, &|scenario, _| format!("{scenario}.html"))
+            }
         };
-        files::write(&folder.join(file(cell)), &page)?;
+        files::write(&folder.join(file(row, cell)), &page)?;
     }
     let said = "These are the results of a run of Holdfast's model checker.";
     files::write(&folder.join(FILE), &table(designs, said, (&file, "index.html"), None))
 }
+
+/// The address of the page that a cell opens.
+type Address<'a> = &'a dyn Fn(&Row, &Cell) -> String;
 
 /// The page with the table. `said` names the source of its answers, and `list` is the address of
 /// the list of all scenarios. On a server, each row opens a form, which `below` renders.
 pub(crate) fn table(
     designs: &Designs,
     said: &str,
-    (address, list): (&dyn Fn(&Cell) -> String, &str),
+    (address, list): (Address<'_>, &str),
     below: Option<&dyn Fn(&Row) -> String>,
 ) -> String {
-    let headings =
-        String::from_iter(headings().map(|it| format!("<th scope=\"col\">{}</th>", it.join(" "))));
-    let mut rows = String::new();
+    let heading = |(title, meaning): ([&str; 2], _)| {
+        format!("<th scope=\"col\">{}<small>{meaning}</small></th>", title.join(" "))
+    };
+    let headings = String::from_iter(headings().zip(MEANINGS).map(heading));
+    let (mut rows, mut is_open) = (String::new(), false);
     for (index, row) in designs.groups().flat_map(|group| group.iter().enumerate()) {
-        let group = if index == 0 { row.group } else { "" };
-        let mut title = escaped(row.design.title);
-        if below.is_some() {
-            title =
-                format!("<a href=\"/designs?row=design-{}\">{title}</a>", escaped(row.design.name));
+        if index == 0 {
+            let (columns, group) = (MEANINGS.len() + 1, escaped(row.group));
+            rows += &format!("<tr><th colspan=\"{columns}\"><span>{group}</span></th></tr>\n");
         }
-        rows += &format!("<tr><th>{}</th><th scope=\"row\">{title}</th>", escaped(group));
+        let (name, mut title) = (escaped(row.design.name), escaped(row.design.title));
+        if below.is_some() {
+            title = format!("<a href=\"/designs?row=design-{name}#settings\">{title}</a>");
+        }
+        rows += &format!("<tr><th scope=\"row\">{title}</th>");
         for cell in &row.cells {
-            let (tone, address, words) = (tone_of(cell), escaped(&address(cell)), &cell.words);
+            let (tone, address, words) = (tone_of(cell), escaped(&address(row, cell)), &cell.words);
             rows += &format!("<td><a class=\"{tone}\" href=\"{address}\">{words}</a></td>");
         }
-        rows += &format!("<td>{}</td></tr>\n", milliseconds(&row.latency));
-        rows.extend(below.map(|below| below(row)));
+        let below = below.map(|below| below(row)).unwrap_or_default();
+        rows += &format!("<td>{}</td></tr>\n{below}", milliseconds(&row.latency));
+        is_open |= !below.is_empty();
     }
-    let legend = LEGEND.map(|(word, meaning)| format!("<dt>{word}</dt><dd>{meaning}</dd>"));
+    let legend = LEGEND.iter().chain(OF_CHANGES.iter().filter(|_| is_open));
     let body = format!(
         "<h1>What each replication design guarantees</h1>\n\
-         <p>{said} Each cell opens its counterexample or its evidence. \
+         <p>{said} Each cell opens its counterexample, or says what was tried. \
          You can also <a href=\"{list}\">search all scenarios</a>.</p>\n\
-         <div class=\"designs\"><table>\n<thead><tr><td></td><th scope=\"col\">design</th>\
-         {headings}</tr></thead>\n<tbody>\n{rows}</tbody>\n</table></div>\n\
-         <dl>{}</dl>\n<p class=\"faint\">{FAULTS} {CALM}</p>\n",
-        legend.concat()
+         <div class=\"designs\"><table>\n<thead><tr><th scope=\"col\">design</th>\
+         {headings}</tr></thead>\n<tbody>\n{rows}</tbody>\n</table></div>\n<dl>{}</dl>\n",
+        String::from_iter(
+            legend.map(|(word, meaning)| format!("<dt>{word}</dt><dd>{meaning}</dd>"))
+        )
     );
-    whole(
-        "Holdfast: what each replication design guarantees",
-        &body,
-        (CSS, if below.is_some() { JS } else { "" }),
-    )
+    let script = if is_open { [SERVER_JS, JS].concat() } else { String::new() };
+    whole("Holdfast: what each replication design guarantees", &body, (CSS, &script))
 }
 
 pub(crate) const fn tone_of(cell: &Cell) -> &'static str {
@@ -110,73 +143,4 @@ pub(crate) const fn tone_of(cell: &Cell) -> &'static str {
         Answer::Fails(_) => "bad",
         Answer::Undecided => "open",
     }
-}
-
-/// The page about a `property` of a scenario: its result, the bounds of the search, and the
-/// witnesses. It links to the addresses of the `table` and of the `scenario`.
-pub(crate) fn evidence(
-    outcome: &Outcome<'_>,
-    property: &str,
-    table: &str,
-    scenario: &str,
-) -> String {
-    let Outcome { entry, judgement } = outcome;
-    let mut body = format!("<p><a href=\"{table}\">Table of designs</a></p>\n");
-    let title = format!("{}: {property}", entry.name);
-    body += &format!("<h1>{}</h1>\n", escaped(&title));
-    let judged = entry.selected(property).map(|index| &judgement.judged[index]);
-    body.extend(judged.map(|it| result(outcome, it)));
-    body += "<h2>What was searched</h2>\n<dl>";
-    for (name, text) in Exhibit::of(entry, Vec::from_iter(judged.cloned())).situation {
-        body += &format!("<dt>{name}</dt><dd>{}</dd>", escaped(&text));
-    }
-    body += &format!(
-        "</dl>\n<p><a href=\"{}\">Open this scenario</a></p>\n<h2>Witnesses</h2>\n\
-         <p>A guarantee could hold only because nothing happens. \
-         So the search also has to reach these events.</p>\n",
-        escaped(scenario)
-    );
-    let is_witness = |it: &&Judged| it.claimed == Some(Verdict::Reached);
-    body.extend(judgement.judged.iter().filter(is_witness).map(steps));
-    whole(&title, &body, (CSS, ""))
-}
-
-/// The verdict on one property, with its counterexample or its theorem.
-fn result(Outcome { entry, judgement }: &Outcome<'_>, judged: &Judged) -> String {
-    let (name, states) = (judged.statement.name, thousands(judgement.exploration.states));
-    let extent = match judgement.truncated() {
-        Some(cause) => format!("The search ended after {states} states: {cause}."),
-        None => format!("The search visited {states} states."),
-    };
-    let verdict = qualified(judged.finding, &judgement.exploration);
-    let mut text = format!(
-        "<p>{}</p>\n<p id=\"finding\" class=\"{}\"><b>{}</b> {}</p>\n",
-        escaped(&rule(&judged.statement)),
-        tone(judged.finding),
-        escaped(&format!("{name}: {verdict}.")),
-        escaped(&extent),
-    );
-    text.extend(judged.trace.is_some().then(|| steps(judged)));
-    let theorem = entry.proved.iter().find(|(it, _)| *it == name);
-    if let (Some((_, theorem)), Finding::Decided(Verdict::Holds)) = (theorem, judged.finding) {
-        text += &format!(
-            "<h2>For any number of replicas</h2>\n<p>The guarantee follows from the theorem \
-             <code>{0}</code>, which is about an abstraction of the code: {1}</p>\n\
-             <p><code>{2} prove {0}</code> checks the proof, and lists its assumptions.</p>\n",
-            escaped(theorem.name),
-            escaped(theorem.sentence),
-            escaped(program()),
-        );
-    }
-    text
-}
-
-/// A finding whose trace unfolds on a click.
-fn steps(Judged { statement, finding, trace, .. }: &Judged) -> String {
-    let steps = trace.as_ref().map(|it| steps_to(it, &marked(statement, Some(it))));
-    format!(
-        "<details><summary>{}</summary><pre>{}</pre></details>\n",
-        escaped(&format!("{}: {finding}", statement.name)),
-        escaped(&steps.unwrap_or_default())
-    )
 }

@@ -2,6 +2,8 @@
 //! network.
 
 pub(crate) mod designs;
+pub(crate) mod evidence;
+pub(crate) mod notice;
 mod overview;
 pub(crate) mod trace;
 pub(crate) mod variant;
@@ -19,6 +21,9 @@ pub use overview::site;
 pub(crate) use overview::{list, site_of};
 
 const CSS: &str = include_str!("report.css");
+
+/// The script with which a page asks the Explorer for the result of a search.
+const SERVER_JS: &str = include_str!("server.js");
 
 /// A page about one trace of a scenario.
 #[must_use]

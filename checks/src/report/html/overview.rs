@@ -73,7 +73,8 @@ pub(crate) fn list(entries: &[&Entry]) -> String {
         Row { entry, statement, finding, differs: false, states: String::new(), page }
     });
     overview(
-        "These are the claimed answers. A scenario is searched when you open it.",
+        "These answers are recorded, and every run of the model checker confirms them. A scenario is \
+         searched when you open it. <a href=\"/designs\">Go to the start page.</a>",
         &rows.collect::<Vec<_>>(),
     )
 }
@@ -115,7 +116,7 @@ fn overview(said: &str, rows: &[Row<'_>]) -> String {
         "</select><select id=\"result\" aria-label=\"Result\"><option value=\"\">All results</option>\
          <option value=\"bad\">Broken</option><option value=\"good\">Holds or reached</option>\
          <option value=\"open\">Not known</option><option value=\"differs\">Not as claimed</option>\
-         </select></div>\n<p id=\"shown\" class=\"faint\"></p>\n<table>\n<thead><tr><th>Question</th>\
+         </select></div>\n<p id=\"shown\" class=\"faint\"></p>\n<table class=\"list\">\n<thead><tr><th>Question</th>\
          <th>Answer</th><th>",
     );
     out.push_str(if rows.iter().any(|row| !row.states.is_empty()) { "States" } else { "" });

@@ -1,7 +1,8 @@
 "use strict";
 // The list: rows that the search finds, with the chosen protocol and result. It finds what
-// `check list` does: scenarios with such a name; else those that the term means; else those whose
-// texts have all words; else those that decide what a source of this name shows.
+// `check list` does: scenarios with such a name, and those that the term means; else those whose
+// texts have all words; else those that decide what a source of this name shows. The part of the
+// address after # holds the filter.
 const rows = [...document.querySelectorAll("tbody tr[data-family]")];
 if (rows.length > 0) {
   const [search, family, result] = ["search", "family", "result"].map((id) => document.getElementById(id));
@@ -13,12 +14,12 @@ if (rows.length > 0) {
     return [row, [row.cells[0].textContent, ...names, ...said].join("|").toLowerCase()];
   }));
   const hasWords = (text, part) => part.split(/\s+/).every((word) => text.split(/\s+/).includes(word));
-  const letters = (text) => text.replaceAll(/[-_.]/g, "");
+  const letters = (text) => text.replaceAll(/[-_. ]/g, "");
   const found = (wanted) => {
     const means = (test) => (row) => row.dataset.terms.split("|").some((term) => term && test(term));
     const tests = [
-      (row) => row.dataset.names.toLowerCase().split("|").some((name) => name.includes(wanted)),
-      means((term) => letters(term) === letters(wanted)),
+      (row) => row.dataset.names.toLowerCase().split("|").some((name) => name.includes(wanted)) ||
+        means((term) => letters(term) === letters(wanted))(row),
       means((term) => hasWords(wanted, term) || hasWords(term, wanted)),
       (row) => wanted.split(/\s+/).every((word) => texts.get(row).includes(word)),
       (row) => row.dataset.sources.toLowerCase().includes(wanted),
@@ -37,6 +38,18 @@ if (rows.length > 0) {
     }
     shown.textContent = `${count} of ${rows.length} scenarios`;
   };
-  for (const field of [search, family, result]) field.addEventListener("input", filter);
-  filter();
+  const fields = [search, family, result];
+  const open = () => {
+    const given = new URLSearchParams(location.hash.slice(1));
+    for (const field of fields) field.value = given.get(field.id) ?? "";
+    filter();
+  };
+  const typed = () => {
+    history.replaceState(null, "", `#${new URLSearchParams(fields.filter((it) => it.value).map((it) => [it.id, it.value]))}`);
+    filter();
+  };
+  for (const field of fields) field.addEventListener("input", typed);
+  addEventListener("hashchange", open);
+  addEventListener("pageshow", open);
+  open();
 }

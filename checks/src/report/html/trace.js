@@ -1,13 +1,17 @@
 "use strict";
 // The page of a trace, served by `explore` or as one file. All text goes through textContent.
-// The address is that of Stateright's page: #/steps/0/3/1 is a path, and ?offset=2 the number of
-// steps before its end.
+// The page is a function of its address. In #/steps/0/3/1?step=2&property=NAME&search=NAME, the
+// numbers are a path as on Stateright's page. The rest is optional: the selected step, the property
+// that the path was searched for, and the one that is searched for from the selected step.
 const world = JSON.parse(document.getElementById("data").textContent);
-const LANE = 30;
+const lane = () => parseInt(getComputedStyle(document.body).getPropertyValue("--lane"));
 const byId = (id) => document.getElementById(id);
-const endings = new Map(world.findings.filter((found) => found.path).map((found) => [found.path.join("/"), found]));
+const indexOf = (name) => world.properties.findIndex((it) => it.name === name);
+const [asked] = world.findings;
 const films = new Map(Object.entries(world.films));
 let shown = { path: [], film: null, at: 0 };
+/** Ends the requests of the address that was shown before. */
+let leaving = new AbortController();
 
 function element(tag, properties, ...children) {
   const made = Object.assign(document.createElement(tag), properties);
@@ -23,23 +27,19 @@ function shape(tag, attributes, text = "") {
   return made;
 }
 
-async function ask(address, options) {
-  const answer = await fetch(address + location.search, options);
-  if (!answer.ok) throw new Error(await answer.text());
-  return answer.json();
-}
+const ask = (place, onProgress) => result(place + location.search, leaving.signal, onProgress);
 
 // Navigation
 
-function go(path, offset = 0, { replace = false } = {}) {
-  const hash = `#/steps/${path.join("/")}${offset > 0 ? `?offset=${offset}` : ""}`;
-  if (replace) location.replace(hash);
-  else location.hash = hash;
+function go(path, parameters = {}, { replace = false } = {}) {
+  const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== undefined));
+  const hash = `#/steps/${path.join("/")}${query.size > 0 ? `?${query}` : ""}`;
+  history[replace ? "replaceState" : "pushState"](null, "", hash);
+  open();
 }
 
 function goToStep(step) {
-  const last = shown.film.steps.length;
-  go(shown.path, last - Math.min(Math.max(step, 0), last), { replace: true });
+  go(shown.path, { step: Math.min(Math.max(step, 0), shown.film.steps.length), property: shown.property }, { replace: true });
 }
 
 /** The path to the shown state. The stages of a preparation come before any path. */
@@ -47,58 +47,102 @@ function pathHere() {
   return shown.path.slice(0, Math.max(shown.at - shown.film.prepared, 0) + 1);
 }
 
-async function open() {
-  const hash = location.hash;
-  const [, steps, offset] = hash.match(/^#\/steps\/([\d/]*\d)\/?(?:\?offset=(\d+))?$/) ?? [];
-  const path = steps ? steps.split("/").map(Number) : world.findings[world.shown]?.path ?? [0];
+function readAddress() {
+  if (location.hash === "") return { path: asked?.path ?? [0] };
+  const [, steps, query] = location.hash.match(/^#\/steps\/(\d+(?:\/\d+)*)\/?(?:\?(.*))?$/) ?? [];
+  const { step, property, search, ...others } = Object.fromEntries(new URLSearchParams(query));
+  if (!steps || Object.keys(others).length > 0 || !/^\d+$/.test(step ?? "0")) throw new Error(`${location.hash} is no path`);
+  const unknown = [property, search].find((name) => name !== undefined && indexOf(name) < 0);
+  if (unknown !== undefined) throw new Error(`the scenario has no property ${unknown}`);
+  return { path: steps.split("/").map(Number), step: step && Number(step), property, search };
+}
+
+/** Everything that the address shows, except for what depends on the selected step. */
+async function load({ path, property }) {
   const key = path.join("/");
+  if (key === shown.path.join("/") && property === shown.property && shown.film) return shown;
+  if (!films.get(key) && !world.live) throw new Error("this file has no such path");
+  if (!films.get(key)) films.set(key, await ask(`/.film/${key}`));
+  const [searched, name] = [films.get(key), property ?? asked?.property];
+  let found = world.findings.find((it) => it.property === name && it.path?.join("/") === key);
+  const isOfPaths = property !== undefined && world.properties[indexOf(property)].kind !== "safety";
+  if (!found && isOfPaths && world.live) found = await ask(`/.ending/${property}/${key}`);
+  const own = indexOf(name);
+  const isOwnBroken = searched.frames.some((it) => it.violations.some((of) => of.property === own));
+  const atEnd = found && !isOwnBroken ? [] : searched.frames.at(-1).violations.map((it) => it.property);
+  const isHarm = (it) => world.properties[it].harm;
+  // The violation with which the page ends. A lemma makes way for the harm that it leads to.
+  const last = atEnd.find((it) => it === own && (isHarm(it) || searched.finished[it])) ?? atEnd.find(isHarm) ?? atEnd.find((it) => it === own) ?? atEnd[0];
+  const calm = searched.finished[last];
+  // The state in which a request is bound to fail keeps its verdict.
+  const film = calm ? { ...calm, frames: [...searched.frames, ...calm.frames.slice(searched.frames.length)] } : searched;
+  return { path, property, film, found, own, last };
+}
+
+async function open() {
+  leaving.abort();
+  const { signal } = (leaving = new AbortController());
+  const hadFocus = document.querySelector("main").contains(document.activeElement);
+  delete document.body.dataset.shown;
   try {
-    if (!films.has(key) && !world.live) throw new Error("this file has no such path");
-    if (!films.has(key)) films.set(key, await ask(`/.film/${key}`));
+    const address = readAddress();
+    const loaded = await load(address);
+    if (signal.aborted) return;
+    const at = address.step ?? loaded.film.steps.length;
+    if (at > loaded.film.steps.length) throw new Error(`the path has no step ${at}`);
+    const isOther = loaded !== shown;
+    shown = { ...loaded, at };
+    document.querySelector("main").hidden = false;
+    if (isOther) showPath();
+    showStep(hadFocus);
+    if (world.live) await Promise.all([showChoices(), address.search && search(address.search)]);
   } catch (error) {
-    return tell("open", `This path cannot be shown: ${error.message}`);
+    if (signal.aborted) return;
+    shown = { path: [], film: null, at: 0 };
+    document.querySelector("main").hidden = true;
+    tell("open", `This address cannot be shown: ${error.message}.`, element("a", { href: `#/steps/${(asked?.path ?? [0]).join("/")}` }, "Go back to the start of this scenario."));
   }
-  if (hash !== location.hash) return;
-  const searched = films.get(key);
-  const property = ending(path)?.property ?? searched.frames.at(-1).violations[0]?.property;
-  const film = searched.finished[property] ?? searched;
-  const isOther = film !== shown.film;
-  shown = { path, film, at: Math.max(film.steps.length - Number(offset ?? 0), 0) };
-  if (isOther) showPath();
-  showStep();
+  // Tests wait for this.
+  if (!signal.aborted) document.body.dataset.shown = location.href;
 }
 
 // The path
 
-function tell(tone, text, more) {
+function tell(tone, text, ...more) {
   byId("finding").className = tone;
-  byId("finding").replaceChildren(text, more ? element("small", {}, more) : "");
+  byId("finding").replaceChildren(text, ...more.filter(Boolean).map((it) => element("small", {}, it)));
 }
 
-/** The finding that the path was searched for, the asked one first. */
-function ending(path = shown.path) {
-  const [asked, key] = [world.findings[world.shown], path.join("/")];
-  return asked?.path?.join("/") === key ? asked : endings.get(key);
+/** The first step of the path that violates a property, with what has happened. */
+function firstViolation(property) {
+  const isOwn = (it) => property === undefined || it.property === property;
+  const step = shown.film.frames.findIndex((it) => it.violations.some(isOwn));
+  return step < 0 ? undefined : { step, ...shown.film.frames[step].violations.find(isOwn) };
+}
+
+function showFinding() {
+  const { film, found, own, last } = shown;
+  const atEnd = film.frames.at(-1).violations.find((it) => it.property === last);
+  const first = firstViolation(own) ?? (found ? undefined : firstViolation(last));
+  const verdict = ({ property, step }) => `${world.properties[property].name}: violated in ${step} ${step === 1 ? "step" : "steps"}`;
+  if (first) {
+    const main = atEnd ? { ...firstViolation(last), what: atEnd.what } : first;
+    const later = (film.calm ?? false) === false ? "" : ", as the steps after “Faults end” show";
+    tell("bad", `✗ ${main.what}.`, `${verdict(main)}${later}. ${world.properties[main.property].rule}`,
+      first.property !== main.property && `The first to fail is ${verdict(first)}. ${first.what}.`);
+  } else if (found) {
+    tell(found.tone, found.told, `${found.property}: ${found.verdict}. ${world.properties[own].rule}`);
+  } else if (asked && !asked.path) {
+    tell(asked.tone, `${asked.property}: ${asked.verdict}. There is no trace to show.`, world.properties[indexOf(asked.property)].rule);
+  } else {
+    tell("", "A path of your own. It violates no safety property.");
+  }
 }
 
 function showPath() {
-  const { film } = shown;
-  const [found, asked] = [ending(), world.findings[world.shown]];
-  const [violation] = film.frames.at(-1).violations;
-  if (found) {
-    const { name, rule } = world.properties[found.property];
-    const later = film.calm === undefined || film.calm === null ? "" : ", as the steps after “Faults end” show";
-    tell(found.tone, found.told, `${name}: ${found.verdict}${later}. ${rule}`);
-  } else if (violation) {
-    const { name, rule } = world.properties[violation.property];
-    tell("bad", `✗ ${violation.what}.`, `${name} is violated at the end of this path. ${rule}`);
-  } else if (asked && !asked.path) {
-    const { name, rule } = world.properties[asked.property];
-    tell(asked.tone, `${name}: ${asked.verdict}. There is no trace to show.`, rule);
-  } else {
-    tell("", "A path of your own. No safety property is violated at its end.");
-  }
-  byId("reenact").hidden = !world.reenact || found !== world.findings[0];
+  const { film, found } = shown;
+  showFinding();
+  byId("reenact").hidden = !world.reenact || found !== asked;
   byId("reenact").lastChild.textContent = world.reenact;
   const cycle = found?.cycle ?? 0;
   const start = film.steps.length - cycle;
@@ -110,7 +154,7 @@ function showPath() {
   if (cycle > 0) rows.push(element("li", { className: "note" }, `↻ The state is that after step ${start} again.`));
   if (found?.then) rows.push(element("li", { className: "note" }, `■ … ${found.then}.`));
   byId("steps").replaceChildren(...rows);
-  byId("trace").style.setProperty("--lanes", `${film.participants.length * LANE + 8}px`);
+  byId("trace").style.setProperty("--lanes", `calc(${film.participants.length} * var(--lane) + 8px)`);
   byId("lanes").replaceChildren(
     ...film.participants.map((title) => element("abbr", { title }, title[0] + (title.match(/\d+$/)?.[0] ?? title.slice(1, 3)))), controls);
 }
@@ -120,11 +164,12 @@ function stepRow(number, step, isCycle = false) {
   const before = new Set(shown.film.frames[number - 1]?.violations.map((it) => it.property));
   const broken = frame.violations.filter((it) => !before.has(it.property)).map((it) => world.properties[it.property].name);
   const breaks = broken.length > 0;
+  const isCalm = number > (shown.film.calm ?? Infinity);
   const words = step.arrow ? [element("b", {}, shown.film.participants[step.arrow.to]), ` ← ${step.arrow.label}`] : [step.headline];
   const changes = step.changes.filter((change) => change !== "persists").join("; ");
   const text = element("span", { className: "text" },
     element("span", {}, frame.fault && "⚡ ", words), changes !== "" && element("small", {}, ` ⇒ ${changes}`),
-    breaks && element("strong", {}, `✗ breaks ${broken.join(", ")}`));
+    breaks && element("strong", {}, isCalm ? "✗ the violation shows here" : `✗ breaks ${broken.join(", ")}`));
   const title = [step.headline, ...step.changes, ...(step.sends ?? [])].join("\n");
   const button = element("button", { title, onclick: () => goToStep(number), tabIndex: -1 },
     element("span", { className: "number" }, `${number}`), text);
@@ -137,9 +182,10 @@ function drawArrows() {
   const { film, at } = shown;
   const top = byId("drawn").getBoundingClientRect().top;
   const ys = [...byId("steps").querySelectorAll("button")].map((row) => row.getBoundingClientRect().top - top + 12);
-  const x = (lane) => lane * LANE + LANE / 2;
+  const width = lane();
+  const x = (column) => column * width + width / 2;
   const clients = shown.film.participants.length - film.frames[0].replicas.length;
-  const drawn = shown.film.participants.map((_, lane) => shape("path", { class: "life", d: `M${x(lane)},0V${ys.at(-1) + 10}` }));
+  const drawn = shown.film.participants.map((_, column) => shape("path", { class: "life", d: `M${x(column)},0V${ys.at(-1) + 10}` }));
   film.steps.forEach((step, index) => {
     const [number, y] = [index + 1, ys[index + 1]];
     const when = number === at ? "now" : "";
@@ -159,14 +205,14 @@ function drawArrows() {
 
 // The state
 
-function showStep() {
+function showStep(hadFocus) {
   const { film, at } = shown;
   const frame = film.frames[at];
   byId("steps").querySelectorAll("button").forEach((row, number) => {
     row.tabIndex = number === at ? 0 : -1;
     if (number !== at) return row.removeAttribute("aria-current");
     row.setAttribute("aria-current", "step");
-    if (byId("steps").contains(document.activeElement)) row.focus();
+    if (hadFocus) row.focus({ preventScroll: true });
     row.scrollIntoView({ block: "nearest" });
   });
   drawArrows();
@@ -182,7 +228,7 @@ function showStep() {
     element("li", {}, `${shown.film.participants[from]} → ${shown.film.participants[to]}: ${label}`, element("small", {}, `sent in step ${sent}`))));
   byId("properties").replaceChildren(...world.properties.flatMap((property, index) => propertyRow(property, index, frame)));
   byId("ways").hidden = !world.live || at > (film.calm ?? Infinity);
-  if (world.live) showChoices();
+  byId("searched").replaceChildren();
   if (world.live) byId("plain").href = `/plain${location.search}#/steps/${pathHere().join("/")}`;
 }
 
@@ -207,23 +253,23 @@ function table(frame, before) {
     element("tbody", {}, cells.map((row, index) => element("tr", {}, element("th", { scope: "row" }, down[index]), row))));
 }
 
-function propertyRow({ name, kind, rule }, index, frame) {
+function propertyRow({ name, kind, rule, added }, index, frame) {
   const isTrue = frame.truths[index];
   // A safety property stays violated for the rest of a path, even if it is true of a later state or
   // step.
   const brokenAt = shown.film.frames.slice(0, shown.at + 1).findIndex((it) => it.violations.some((of) => of.property === index));
   const isBroken = brokenAt >= 0;
-  if (!isBroken && (kind === "foundation" || shown.at > (shown.film.calm ?? Infinity))) return [];
+  if (!isBroken && (added || kind === "foundation" || shown.at > (shown.film.calm ?? Infinity))) return [];
   const [sign, tone, said] = isBroken ? ["✗", "bad", brokenAt === shown.at ? "violated" : `violated in step ${brokenAt}`] : isTrue === undefined ? ["·", "faint", "not judged here"] : {
     witness: isTrue ? ["●", "good", "reached"] : ["○", "faint", "not reached"],
     liveness: isTrue ? ["●", "good", "true now"] : ["○", "open", "not true now"],
   }[kind] ?? (isTrue ? ["✓", "good", ""] : ["✗", "bad", "violated"]);
-  const found = world.findings.find((it) => it.property === index);
+  const found = world.findings.find((it) => it.property === name);
   const verb = kind === "witness" ? "reach" : "break";
   const isOpen = kind === "liveness" || !isBroken && isTrue === (kind !== "witness");
   const way = world.live
-    ? isOpen && element("button", { title: `From here, the shortest way to ${verb} ${name}`, onclick: () => search(index, verb) }, `${verb} it`)
-    : found?.path && found !== ending() && element("button", { onclick: () => { world.shown = world.findings.indexOf(found); shown.film = null; go(found.path); open(); } }, "show its trace");
+    ? isOpen && element("button", { title: `From here, the shortest way to ${verb} ${name}`, onclick: () => go(shown.path, { step: shown.at, property: shown.property, search: name }) }, `${verb} it`)
+    : found?.path && found !== shown.found && element("button", { onclick: () => go(found.path, { property: name }) }, "show its trace");
   const row = element("li", { title: rule }, way || null, element("span", { className: tone }, `${sign} ${name}${said && `: ${said}`}`),
     !world.live && found && element("small", {}, `in all states: ${found.verdict}`));
   row.dataset.property = name;
@@ -233,16 +279,15 @@ function propertyRow({ name, kind, rule }, index, frame) {
 // Other steps: they come from Stateright's Explorer, and searches from the engine.
 
 async function showChoices() {
-  const [from, path] = [shown, pathHere()];
+  const path = pathHere();
   // The steps of a preparation and of a calm period are fixed.
   byId("live").hidden = shown.at < shown.film.prepared || shown.at > (shown.film.calm ?? Infinity);
   byId("choices").replaceChildren();
-  const choices = await ask(`/.states/${path.join("/")}`).catch((error) => tell("open", `The server does not answer: ${error.message}`));
-  if (from !== shown || !choices) return;
+  const choices = await ask(`/.states/${path.join("/")}`);
   const row = ({ actionIndex, headline, details, fault, state }) => {
     const text = `${fault ? "⚡ " : ""}${headline}`;
     const isNext = shown.path[path.length] === actionIndex;
-    const take = () => (isNext ? goToStep(shown.at + 1) : go([...path, actionIndex]));
+    const take = () => (isNext ? goToStep(shown.at + 1) : go([...path, actionIndex], { step: shown.at + 1 }));
     const why = details.filter((detail) => !/^(sends|persists)/.test(detail)).join("; ");
     return element("li", {}, state ? element("button", { onclick: take }, isNext && "→ ", text) : text, element("small", {}, why));
   };
@@ -252,16 +297,14 @@ async function showChoices() {
   byId("idle").replaceChildren(...idle.map(row));
 }
 
-async function search(property, verb) {
-  const { name } = world.properties[property];
-  byId("searched").textContent = `Searching from here for the shortest way to ${verb} ${name} …`;
-  const found = await ask(`/.search/${property}/${pathHere().join("/")}`, { method: "POST" }).catch((error) => ({ verdict: error.message }));
-  byId("searched").textContent = found.path ? "" : `From here, ${name}: ${found.verdict}.`;
-  if (!found.path) return;
-  endings.set(found.path.join("/"), found);
-  shown.film = null;
-  go(found.path);
-  open();
+async function search(name) {
+  const verb = world.properties[indexOf(name)].kind === "witness" ? "reach" : "break";
+  const [text, progress] = [`Searching from here for the shortest way to ${verb} ${name}`, element("span", {}, " … ")];
+  byId("searched").replaceChildren(text, progress, element("button", { onclick: () => goToStep(shown.at) }, "Cancel"));
+  byId("searched").scrollIntoView({ block: "nearest" });
+  const found = await ask(`/.search/${name}/${pathHere().join("/")}`, (told) => { progress.textContent = `: ${told}. `; });
+  if (found.path) go(found.path, { property: name }, { replace: true });
+  else byId("searched").textContent = `From here, ${name}: ${found.verdict}.`;
 }
 
 // The parts that never change

@@ -1,19 +1,21 @@
 //! The HTML page of a trace. The command `explore` serves this page. `explain --html` and the HTML
 //! report write it to a file, with the traces embedded.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, btree_map};
 
 use holdfast_cluster::{Address, Arrow, Field, Film, Frame, Item, Story};
 use holdfast_family::invariants::served;
 use holdfast_text::escaped;
+use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{tone, whole};
+use super::{SERVER_JS, tone, whole};
 use crate::catalog::{Case, Entry, is_own};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::context;
 use crate::directions::reenacting;
 use crate::explore::Trace;
+use crate::outcome::harm::{Harm, is_harm, with_losses};
 use crate::report::{marked, rule, steps_to};
 use crate::verdict::{Judged, Kind};
 
@@ -78,36 +80,47 @@ impl Exhibit {
         Self { case: entry.case(), question: entry.question.to_owned(), situation, findings }
     }
 
-    /// The path that is shown first.
+    /// The path of the first finding.
     pub(crate) fn path(&self) -> &[usize] {
         self.findings.first().and_then(|judged| judged.trace.as_ref()).map_or(&[0], |it| &it.path)
     }
 
-    /// Renders the HTML page.
+    /// The path that a printed address has: that of the first finding, up to its harm.
+    pub(crate) fn whole_path(&self) -> Vec<usize> {
+        let harm = self.findings.first().and_then(|it| Harm::after(&self.case, it));
+        harm.map_or_else(|| self.path().to_vec(), |it| it.trace.path)
+    }
+
+    /// Renders the HTML page. Its films also show the losses that the scenario does not check.
     pub(crate) fn page(&self, source: Source<'_>) -> String {
         let query = if let Source::Server(query) = source { Some(query) } else { None };
-        let mut paths = vec![self.path()];
-        if query.is_none() {
-            paths.extend(self.findings.iter().filter_map(|it| Some(&it.trace.as_ref()?.path[..])));
+        let (case, mut films) = (with_losses(&self.case), BTreeMap::new());
+        let findings = Vec::from_iter(self.findings.iter().map(|it| finding(&self.case, it)));
+        let paths =
+            findings.iter().map(|it| Vec::deserialize(&it["path"]).unwrap_or_else(|_| vec![0]));
+        for path in paths.chain(findings.is_empty().then(|| vec![0])) {
+            if let btree_map::Entry::Vacant(place) = films.entry(spelt(&path)) {
+                place.insert(case.cluster.film(&path).as_ref().map(film));
+            }
         }
-        let films =
-            paths.into_iter().filter_map(|path| Some((spelt(path), self.case.cluster.film(path)?)));
-        let films: BTreeMap<_, _> = films.collect();
-        let properties = self.case.statements.iter().map(|statement| {
+        let properties = case.statements.iter().map(|statement| {
             let served = served(statement.name).map(|it| format!(" {it}"));
-            let rule = rule(statement) + &served.unwrap_or_default();
-            json!({ "name": statement.name, "kind": kind(statement.kind), "rule": rule })
+            json!({
+                "name": statement.name,
+                "kind": kind(statement.kind),
+                "rule": rule(statement) + &served.unwrap_or_default(),
+                "harm": is_harm(&case, statement),
+                "added": !self.case.statements.contains(statement),
+            })
         });
         let data = json!({
-            "name": self.case.name,
             "question": self.question,
             "summary": self.summary(),
             "situation": self.situation,
             "reenact": self.situation.iter().find(|it| it.0 == ON_NODES).map(|it| &it.1),
             "properties": properties.collect::<Value>(),
-            "findings": self.findings.iter().map(|judged| self.finding(judged)).collect::<Value>(),
-            "shown": 0,
-            "films": films.iter().map(|(path, it)| (path.clone(), film(it))).collect::<Value>(),
+            "findings": findings,
+            "films": films,
             "live": query.is_some(),
             "query": query,
             "links": source.links(),
@@ -117,7 +130,7 @@ impl Exhibit {
             "{BODY}<noscript><pre>{}</pre></noscript>\n<script type=\"application/json\" id=\"data\">{data}</script>\n",
             escaped(&self.as_text())
         );
-        whole(&self.question, &body, (CSS, JS))
+        whole(&self.question, &body, (CSS, &[SERVER_JS, JS].concat()))
     }
 
     /// The line below the question, which opens the whole situation.
@@ -131,21 +144,6 @@ impl Exhibit {
         Vec::from_iter(sentences.chain([format!("The scenario is {}.", self.case.name)])).join(" ")
     }
 
-    /// A finding, with its path if it has one.
-    pub(crate) fn finding(&self, judged: &Judged) -> Value {
-        let Judged { statement, finding, trace, .. } = judged;
-        let trace = trace.as_ref();
-        json!({
-            "property": self.case.statements.iter().position(|other| other.name == statement.name),
-            "verdict": finding.to_string(),
-            "tone": tone(*finding),
-            "told": trace.map(|_| marked(statement, trace)),
-            "path": trace.map(|trace| &trace.path),
-            "cycle": trace.map(|trace| trace.story.cycle),
-            "then": trace.and_then(Trace::ending),
-        })
-    }
-
     /// The findings as text, for browsers without JavaScript.
     fn as_text(&self) -> String {
         let told = self.findings.iter().map(|Judged { statement, finding, trace, .. }| {
@@ -154,6 +152,21 @@ impl Exhibit {
         });
         told.collect()
     }
+}
+
+/// A finding in `case`. Its path, if it has one, goes on to the harm.
+pub(crate) fn finding(case: &Case, judged: &Judged) -> Value {
+    let Judged { statement, finding, trace, .. } = judged;
+    let (trace, harm) = (trace.as_ref(), Harm::after(case, judged));
+    json!({
+        "property": statement.name,
+        "verdict": finding.to_string(),
+        "tone": tone(*finding),
+        "told": trace.map(|_| marked(statement, trace)),
+        "path": harm.as_ref().map(|it| &it.trace).or(trace).map(|it| &it.path),
+        "cycle": trace.map(|trace| trace.story.cycle),
+        "then": trace.and_then(Trace::ending),
+    })
 }
 
 /// Formats a path for a URL, as in `0/2/1`.

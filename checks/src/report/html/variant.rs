@@ -11,32 +11,58 @@ use crate::error::Failure;
 use crate::report::designs::milliseconds;
 
 /// The settings that decide most rows. The form shows the others on request.
-const FIRST: [&str; 5] = ["n", "w", "r", "ack", "election"];
+const FIRST: [&str; 7] = ["replicas", "members", "n", "w", "r", "ack", "election"];
 
-/// A protocol without these settings shows as many of its own first.
-const OR_ELSE: usize = 4;
+/// The least number of settings that the form shows at first.
+const AT_LEAST: usize = 4;
 
-/// The rows of the table below `origin`. `changes` are as in the address, such as `ack=async`.
-pub(crate) fn opened(family: &Family, origin: &Row, changes: &[&str]) -> Result<String, Failure> {
-    let usual = Variant::new(family, &origin.design, std::iter::empty())?.configuration.choices();
-    let variant = Variant::new(family, &origin.design, changes.iter().copied());
-    let wide = |content: &str| {
-        format!(
-            "<tr class=\"opened\"><td></td><td colspan=\"{}\">{content}</td></tr>\n",
-            COLUMNS.len() + 2
-        )
+/// The name of a setting, and its value as it was typed.
+type Field<'a> = (&'a str, &'a str);
+
+/// The rows of the table below `origin`, for the `fields` of an address.
+pub(crate) fn opened(
+    family: &Family,
+    origin: &Row,
+    fields: &[Field<'_>],
+) -> Result<String, Failure> {
+    let usual = Variant::new(family, &origin.design, std::iter::empty())?;
+    let wide = |content: String| {
+        let columns = COLUMNS.len() + 2;
+        format!("<tr class=\"opened\"><td colspan=\"{columns}\"><div>{content}</div></td></tr>\n")
     };
-    // A setting that is not chosen may follow those that are, as w follows n.
-    let now = variant.as_ref().map_or_else(|_| usual.clone(), |it| it.configuration.choices());
-    let form = form(origin, (&usual, &now), changes);
-    Ok(match variant {
-        Err(why) => wide(&format!("{form}<p class=\"bad\">{}</p>", escaped(&why.to_string()))),
-        Ok(_) if changes.is_empty() => wide(&form),
+    Ok(match with(usual.clone(), fields) {
+        Err(why) => wide(form(&usual, fields, Some(&why.to_string()))),
+        Ok(variant) if variant.changes.is_empty() => wide(form(&variant, fields, None)),
         Ok(variant) => {
-            let notes = given_up(&variant) + &unchecked(&variant) + &cluster_file(&variant);
-            row(origin, &variant) + &wide(&(form + &notes))
+            let notes = unchecked(&variant) + &cluster_file(&variant);
+            row(origin, &variant) + &wide(form(&variant, fields, None) + &notes)
         }
     })
+}
+
+/// The variant that has the values of all `fields`, with as few changes as possible. A setting may
+/// follow others, as w follows n, so one change can make another necessary.
+fn with<'a>(mut variant: Variant<'a>, fields: &[Field<'_>]) -> Result<Variant<'a>, Failure> {
+    let Variant { family, origin, .. } = variant;
+    let mut open = Vec::from_iter(fields.iter().filter(|(_, text)| !text.trim().is_empty()));
+    let mut changes = Vec::new();
+    loop {
+        let (now, known) = (variant.configuration.choices(), changes.len());
+        let differing = open.extract_if(.., |(name, text)| value(&now, name) != Some(text.trim()));
+        changes.extend(differing.map(|(name, text)| format!("{name}={}", text.trim())));
+        if changes.len() == known {
+            // The name of a row has the usual spelling, which has no spaces.
+            for change in &mut variant.changes {
+                change.value = value(&now, change.flag).unwrap_or_default().to_owned();
+            }
+            return Ok(variant);
+        }
+        variant = Variant::new(family, origin, changes.iter().map(String::as_str))?;
+    }
+}
+
+fn value<'a>(choices: &'a [Choice], name: &str) -> Option<&'a str> {
+    choices.iter().find(|it| it.name == name).map(|it| it.value.as_deref().unwrap_or("none"))
 }
 
 /// The row of `variant`. The page's script fills in its cells.
@@ -49,88 +75,83 @@ fn row(origin: &Row, variant: &Variant<'_>) -> String {
     let [was, is] = [&origin.latency, &latency(&variant.trial(&TRIALS[0]))].map(milliseconds);
     let class = if was == is { "" } else { "changed" };
     format!(
-        "<tr class=\"opened\" id=\"variant\"><td></td><th scope=\"row\">with {}</th>{}\
+        "<tr class=\"opened\" id=\"variant\"><th scope=\"row\">with {}</th>{}\
          <td class=\"{class}\">{is}</td></tr>\n",
         escaped(&variant.changed()),
         String::from_iter(cells),
     )
 }
 
-fn form(origin: &Row, (usual, now): (&[Choice], &[Choice]), changes: &[&str]) -> String {
+/// The form with the typed `fields`, and otherwise the values of `variant`.
+fn form(variant: &Variant<'_>, fields: &[Field<'_>], error: Option<&str>) -> String {
+    let choices = variant.configuration.choices();
+    let (wrong, error) = error.map(|it| blamed(it, fields)).unzip();
+    let (wrong, error) = (wrong.flatten(), error.unwrap_or_default());
     let field = |choice: &Choice| {
-        let own = |all: &[Choice]| all.iter().find(|it| it.name == choice.name)?.value.clone();
-        let chosen = changes.iter().find_map(|it| it.strip_prefix(choice.name)?.strip_prefix('='));
-        let value = chosen.map(str::to_owned).or_else(|| own(now));
-        field(choice, value.as_deref().unwrap_or("none"), chosen.is_some())
+        let typed = fields.iter().find(|(name, text)| *name == choice.name && !text.is_empty());
+        let text = typed.map(|it| it.1).or(value(&choices, choice.name)).unwrap_or_default();
+        field(choice, text, wrong == Some(choice.name))
     };
     let (mut first, mut others): (Vec<_>, Vec<_>) =
-        usual.iter().partition(|it| FIRST.contains(&it.name));
-    if first.is_empty() {
-        first = others.drain(..OR_ELSE.min(others.len())).collect();
-    }
-    let is_open =
-        others.iter().any(|it| changes.iter().any(|new| new.split('=').next() == Some(it.name)));
+        choices.iter().partition(|it| FIRST.contains(&it.name));
+    first.extend(others.drain(..AT_LEAST.saturating_sub(first.len()).min(others.len())));
+    let is_touched = |name| wrong == Some(name) || variant.changes.iter().any(|it| it.flag == name);
+    let open = if others.iter().any(|it| is_touched(it.name)) { " open" } else { "" };
     let [first, others] = [first, others].map(|it| String::from_iter(it.into_iter().map(field)));
     let more = match others.is_empty() {
         true => String::new(),
-        false => format!(
-            "<details{}><summary>More settings</summary>{others}</details>",
-            if is_open { " open" } else { "" }
-        ),
+        false => format!("<details{open}><summary>More settings</summary>{others}</details>"),
     };
     format!(
-        "<form data-row=\"{}\"><p class=\"faint\">{}</p>{first}<button>Show the row</button> \
-         <a href=\"/designs\">Close</a>{more}</form>",
-        escaped(origin.design.name),
-        escaped(origin.design.about),
+        "<form id=\"settings\" tabindex=\"-1\" action=\"/designs#show\">\
+         <input type=\"hidden\" name=\"row\" value=\"design-{}\">\
+         <p class=\"faint\">{} A field that you leave empty follows the others.</p>{first}\
+         <p id=\"error\" class=\"bad\" role=\"alert\">{}</p>\
+         <p><button id=\"show\">Show the row</button> <a href=\"/designs\">Close</a></p>{more}</form>",
+        escaped(variant.origin.name),
+        escaped(&variant.about()),
+        escaped(&error),
     )
 }
 
-/// The input for one setting: a number, a list of its values, or else any text.
-fn field(
-    Choice { name, about, value: usual, values }: &Choice,
-    value: &str,
-    is_chosen: bool,
-) -> String {
-    let usual = usual.as_deref().unwrap_or("none");
-    let (chosen, shown) = (if is_chosen { " data-chosen" } else { "" }, escaped(value));
+/// The field that an error of the command line is about, and the error in the words of the form.
+fn blamed<'a>(error: &str, fields: &[Field<'a>]) -> (Option<&'a str>, String) {
+    let own = fields.iter().find_map(|(name, text)| {
+        let problem = error.strip_prefix(&format!("--{name} {}: ", text.trim()))?;
+        Some((Some(*name), format!("The setting {name} cannot be “{text}”: {}.", plain(problem))))
+    });
+    own.unwrap_or_else(|| (None, format!("These settings are not possible: {}.", plain(error))))
+}
+
+/// A text about settings without the marks of flags.
+fn plain(text: &str) -> String {
+    text.replace("--", "").replace('`', "").replace(" May be repeated", "")
+}
+
+/// The input for one setting, which is a list of its values or else any text, and its meaning.
+fn field(Choice { name, about, values, .. }: &Choice, value: &str, is_wrong: bool) -> String {
+    let wrong = if is_wrong { " aria-invalid=\"true\"" } else { "" };
     let attributes =
-        format!("name=\"{name}\" data-usual=\"{}\" data-shown=\"{shown}\"{chosen}", escaped(usual));
+        format!("id=\"set-{name}\" name=\"{name}\" aria-describedby=\"about-{name}\"{wrong}");
     let is_word = |it: &String| it.starts_with(char::is_alphabetic) && it != "none";
     let input = if values.iter().any(is_word) && values.len() > 1 {
-        let mut all = Vec::from_iter(values.iter().map(String::as_str).chain([usual, value]));
+        let unset = (*name == "without").then_some("none");
+        let mut all = Vec::from_iter(values.iter().map(String::as_str).chain([value]).chain(unset));
         all.sort_unstable();
         all.dedup();
         let options = all.into_iter().map(|it| {
-            format!(
-                "<option{}>{}</option>",
-                if it == value { " selected" } else { "" },
-                escaped(it)
-            )
+            let selected = if it == value { " selected" } else { "" };
+            format!("<option{selected}>{}</option>", escaped(it))
         });
         format!("<select {attributes}>{}</select>", String::from_iter(options))
     } else {
-        format!("<input {attributes} value=\"{shown}\">")
+        format!("<input {attributes} value=\"{}\">", escaped(value))
     };
-    format!("<label title=\"{}\">{name} {input}</label> ", escaped(about))
-}
-
-/// The columns whose guarantee these settings give up, even where no trial shows it.
-fn given_up(variant: &Variant<'_>) -> String {
-    let limits = variant.configuration.gives_up();
-    let told = COLUMNS.iter().filter_map(|column| {
-        let limit = limits.iter().find(|it| it.property == column.property)?;
-        let when = if limit.when.is_empty() { "" } else { " if " };
-        Some(format!(
-            "<p>† These settings give up “{}”{when}{}. \
-             <a href=\"/?scenario={}&amp;property={}\">See an example.</a></p>",
-            column.title.join(" "),
-            escaped(limit.when),
-            limit.scenario,
-            limit.property
-        ))
-    });
-    told.collect()
+    format!(
+        "<div class=\"field\"><label for=\"set-{name}\">{name}</label>{input}\
+         <small id=\"about-{name}\">{}</small></div>",
+        escaped(&plain(about))
+    )
 }
 
 fn unchecked(variant: &Variant<'_>) -> String {
@@ -139,14 +160,20 @@ fn unchecked(variant: &Variant<'_>) -> String {
 }
 
 fn cluster_file(variant: &Variant<'_>) -> String {
+    if variant.changes.iter().any(|it| it.flag == "without") {
+        return "<p>Nodes do not run these settings, because they keep all safeguards.</p>"
+            .to_owned();
+    }
     match variant.cluster_file() {
         Ok(text) => format!(
-            "<details><summary>The cluster file that runs these settings</summary>\
-             <pre>{}</pre></details>",
+            "<details><summary>The cluster file that runs these settings</summary><pre>{}</pre>\
+             <p>Save it as <code>cluster.toml</code>, and make its key with \
+             <code>holdfast node keygen cluster.key</code>. Then start each replica as in \
+             <code>holdfast node --cluster cluster.toml --replica 0 --data d0 --new</code>.</p></details>",
             escaped(&text)
         ),
         Err(why) => {
-            format!("<p>Nodes do not run these settings: {}</p>", escaped(&why.to_string()))
+            format!("<p>Nodes do not run these settings: {}.</p>", escaped(&why.to_string()))
         }
     }
 }

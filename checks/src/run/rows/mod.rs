@@ -4,19 +4,21 @@
 mod workloads;
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use holdfast_cluster::Verdict;
 use holdfast_cluster::designs::{PARTLY_WRITABLE, TRIALS, WRITABLE};
 
-use super::exploring::explore;
+use super::exploring::observed;
 use crate::catalog::variant::Variant;
 use crate::catalog::{Entry, Family, is_own};
 use crate::designs::{Answer, COLUMNS, Cell, Column, Designs, Row, Tried};
 use crate::error::Failure;
+use crate::explore::Cause;
 use crate::outcome::Outcome;
 use crate::resources::Limits;
+use crate::schedule::Observer;
 use crate::verdict::{Finding, Judged, Kind, Statement, Status};
 
 /// The time limit for one trial, unless `--time` sets another.
@@ -30,12 +32,13 @@ impl Designs {
     pub(crate) fn searched<'a>(
         families: impl IntoIterator<Item = &'a Family>,
         limits: &Limits,
+        observer: &mut dyn Observer,
     ) -> Result<Self, Failure> {
         let designs = families.into_iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
         let row = |(family, design)| {
             let variant = Variant::new(family, design, std::iter::empty())?;
             let (cells, searched): (_, Vec<_>) =
-                COLUMNS.iter().map(|column| search(&variant, column, limits)).unzip();
+                COLUMNS.iter().map(|column| search(&variant, column, limits, observer)).unzip();
             let row = Row::new((family.name, design), cells, &variant.trial(&TRIALS[0]));
             Ok(Row { searched: searched.concat(), workloads: workloads::counted(&variant), ..row })
         };
@@ -65,7 +68,7 @@ impl Designs {
 }
 
 /// The end of a sentence about a scenario that decides nothing.
-fn why_open(Outcome { judgement, .. }: &Outcome<'_>) -> String {
+pub(crate) fn why_open(Outcome { judgement, .. }: &Outcome<'_>) -> String {
     let mut wrong = judgement.judged.iter().filter(|it| is_basis(it) && it.is_wrong());
     match (judgement.truncated(), wrong.next().map(|it| it.statement)) {
         (Some(cause), _) => format!(", whose search ended early: {cause}."),
@@ -79,10 +82,11 @@ fn why_open(Outcome { judgement, .. }: &Outcome<'_>) -> String {
 
 /// Explores the trials of one cell until one fails, and takes random runs if none does. A cell of a
 /// user's design that still holds then faces the workloads. Returns the cell and its searches.
-pub(crate) fn search(
+fn search(
     variant: &Variant<'_>,
     column: &Column,
     limits: &Limits,
+    observer: &mut dyn Observer,
 ) -> (Cell, Vec<Outcome<'static>>) {
     let property = column.property;
     let mut all = Vec::new();
@@ -91,12 +95,12 @@ pub(crate) fn search(
     };
     for trial in column.trials() {
         if !fails(&all) {
-            all.push((explored(variant.trial(trial), limits), trial.cause));
+            all.push((explored(variant.trial(trial), limits, observer), trial.cause));
         }
     }
     // A random run has any number of crashes, but loses no machine.
     let run = (!fails(&all) && property != WRITABLE).then(|| variant.failing_run(property));
-    let failing_run = run.flatten().map(|entry| (explored(entry, limits), "random run"));
+    let failing_run = run.flatten().map(|entry| (explored(entry, limits, observer), "random run"));
     let has_failing_run = failing_run.is_some();
     all.extend(failing_run);
     let mut tried = Vec::from_iter(all.iter().map(|(outcome, cause)| Tried {
@@ -116,23 +120,29 @@ pub(crate) fn search(
             all.push((outcome, WORKLOADS));
         }
     }
-    let is_given_up = variant.configuration.gives_up().iter().any(|it| it.property == property);
-    let is_limited = is_given_up && variant.newly_gives_up(property);
-    let mut cell = Cell::of(column, &tried, &|_| false, is_limited);
-    if is_given_up && tried.iter().all(|it| it.verdict == Some(Verdict::Holds)) {
-        cell.words.push('†');
+    let mut cell = Cell::of(column, &tried, &|_| false, variant.newly_gives_up(property));
+    // A limit is no news where the original row has the guarantee in spite of it.
+    let was_kept = claimed(variant, column).is_some_and(|it| it.answer.is_yes());
+    if (!was_kept || variant.has_a_new_limit(property)) && !fails(&all) {
+        cell.caveat = variant.limit(property);
+        cell.words.extend(cell.caveat.map(|_| '†'));
     }
     (cell, all.into_iter().map(|(outcome, _)| outcome).collect())
 }
 
 /// The result of a search of `entry`. Several cells share a trial, so it is remembered.
-fn explored(entry: Entry, limits: &Limits) -> Outcome<'static> {
-    static KNOWN: Mutex<BTreeMap<&str, Outcome<'static>>> = Mutex::new(BTreeMap::new());
-    let limits = Limits { time: limits.time.or(Some(PATIENCE)), ..*limits };
-    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-    let outcome = known.entry(entry.name).or_insert_with(|| {
+fn explored(entry: Entry, limits: &Limits, observer: &mut dyn Observer) -> Outcome<'static> {
+    type Slot = Arc<Mutex<Option<Outcome<'static>>>>;
+    static KNOWN: Mutex<BTreeMap<&str, Slot>> = Mutex::new(BTreeMap::new());
+    let slot = Arc::clone(
+        KNOWN.lock().unwrap_or_else(PoisonError::into_inner).entry(entry.name).or_default(),
+    );
+    let mut known = slot.lock().unwrap_or_else(PoisonError::into_inner);
+    known.take_if(|it| it.judgement.truncated() == Some(Cause::Interrupted));
+    let outcome = known.get_or_insert_with(|| {
+        let limits = Limits { time: limits.time.or(Some(PATIENCE)), ..*limits };
         // The leak is bounded by the rows that a user opens.
-        explore(vec![Box::leak(Box::new(entry))], &limits, false).swap_remove(0)
+        observed(&[Box::leak(Box::new(entry))], &limits, false, observer).swap_remove(0)
     });
     outcome.clone()
 }
@@ -155,11 +165,13 @@ const fn is_basis(judged: &Judged) -> bool {
 
 /// The cell that `name` and `property` select, if `name` is a row such as `design-majority` or
 /// `design-majority+ack=async`. Without a `property`, it is the row's first cell.
+/// It comes with its searches, of which a built-in row needs none.
 pub(crate) fn cell(
     families: &[Family],
     (name, property): (&str, Option<&str>),
     limits: &Limits,
-) -> Result<Option<Cell>, Failure> {
+    observer: &mut dyn Observer,
+) -> Result<Option<(Cell, Vec<Outcome<'static>>)>, Failure> {
     let Some((variant, "")) = Variant::named(families, name).transpose()? else { return Ok(None) };
     let Some(column) = COLUMNS.iter().position(|it| property.is_none_or(|own| own == it.property))
     else {
@@ -168,9 +180,17 @@ pub(crate) fn cell(
             "{name} is a row of the table of designs, whose columns are {columns}"
         )));
     };
-    let mut rows = Designs::claimed().0.iter().filter(|_| variant.changes.is_empty());
-    Ok(Some(match rows.find(|it| it.design.name == variant.origin.name) {
-        Some(row) => row.cells[column].clone(),
-        None => search(&variant, &COLUMNS[column], limits).0,
+    let column = &COLUMNS[column];
+    Ok(Some(match claimed(&variant, column).filter(|_| variant.changes.is_empty()) {
+        Some(cell) => (cell.clone(), Vec::new()),
+        None => search(&variant, column, limits, observer),
     }))
+}
+
+/// The cell of the built-in row that `variant` has changed.
+fn claimed(variant: &Variant<'_>, column: &Column) -> Option<&'static Cell> {
+    let mut cells = Designs::claimed().cells();
+    let own = cells
+        .find(|(row, it)| row.design.name == variant.origin.name && it.property == column.property);
+    own.map(|(_, cell)| cell)
 }

@@ -56,7 +56,7 @@ fn incompatible_convergent_policies_are_reported_with_the_reason() {
             "line 7, policies.delivery: \"any\" does not",
         ),
         ("delivery = \"fifo\"", "line 6, policies.delivery: \"fifo\" does not fit: with register="),
-        ("batch = 0", "policies.batch: \"0\" is not possible: 0 is not in 1..=65535"),
+        ("batch = 0", "policies.batch: \"0\" is not possible: 0 is not between 1 and 65535"),
         ("batch = 60000", "line 6, policies.batch: 60000 updates may take 3845760000 bytes"),
     ];
     for (rules, expected) in table {

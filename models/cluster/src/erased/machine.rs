@@ -2,6 +2,7 @@
 //! type-erased values.
 
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::fmt;
 
 use super::typed_views::{Places, typed_input};
@@ -13,7 +14,7 @@ use crate::{
 };
 use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, Readings};
 use holdfast_contract::renaming::Renaming;
-use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
+use holdfast_contract::vocabulary::{Key, ReplicaId, Timestamp};
 
 /// The methods of `Protocol` and `Narrate` that have the same names, and the judges of the
 /// protocol's properties.
@@ -48,6 +49,7 @@ pub(super) trait Machine: Send + Sync {
     fn is_restatement(&self, property: &str) -> bool;
     fn guaranteed(&self, under: &Conditions) -> Cluster<Erased>;
     fn shared_invariants(&self) -> Cluster<Erased>;
+    fn overwrite(&self) -> Option<&'static str>;
     fn is_black_box(&self) -> bool;
     fn in_place(&self) -> Erased;
     fn kinds(&self) -> Vec<Kind>;
@@ -56,6 +58,7 @@ pub(super) trait Machine: Send + Sync {
     fn change(&self, before: Option<&AnyValue>, after: &AnyValue) -> Vec<String>;
     fn describe(&self, replica: &AnyValue) -> Description;
     fn describe_durable(&self, durable: &AnyValue) -> Description;
+    fn describe_keys(&self, durable: &AnyValue, keys: &BTreeSet<Key>) -> Description;
     fn refusal(
         &self,
         before: &AnyValue,
@@ -193,11 +196,20 @@ impl<P: Narrate> Machine for Typed<P> {
             protocol: self.protocol.clone(),
             environment: Environment::CALM,
             clients: &[],
-            properties: [&self.properties, P::SHARED_INVARIANTS, P::SHARED_LIVENESS.as_slice()]
-                .concat(),
+            properties: [
+                &self.properties,
+                P::SHARED_INVARIANTS,
+                P::SHARED_LIVENESS.as_slice(),
+                P::OVERWRITE.as_slice(),
+            ]
+            .concat(),
             stop: Default::default(),
         }
         .erased()
+    }
+
+    fn overwrite(&self) -> Option<&'static str> {
+        P::OVERWRITE.map(|it| it.name)
     }
 
     fn is_black_box(&self) -> bool {
@@ -230,6 +242,10 @@ impl<P: Narrate> Machine for Typed<P> {
 
     fn describe_durable(&self, durable: &AnyValue) -> Description {
         self.protocol.describe_durable(durable.typed())
+    }
+
+    fn describe_keys(&self, durable: &AnyValue, keys: &BTreeSet<Key>) -> Description {
+        self.protocol.describe_keys(durable.typed(), keys)
     }
 
     fn refusal(

@@ -12,7 +12,7 @@ use std::sync::{Mutex, PoisonError};
 use crate::inspection::debug_tree::{Printed, readable};
 use crate::{Description, Environment, Property, Subject, View};
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::ReplicaId;
+use holdfast_contract::vocabulary::{Key, ReplicaId};
 
 /// Narration of a protocol's messages, timers and state changes. Everything has a default:
 ///
@@ -47,6 +47,11 @@ pub trait Narrate: Protocol {
     /// [`Property::REPLICAS_CONVERGE`], if the protocol has it.
     #[doc(hidden)]
     const SHARED_LIVENESS: Option<Property<Self>> = None;
+
+    /// A property that fails when a replica replaces data that it had committed. A trace in which
+    /// a lemma fails first goes on to that step.
+    #[doc(hidden)]
+    const OVERWRITE: Option<Property<Self>> = None;
 
     /// Whether its states stand for those of a program that cannot be compared. Then
     /// [`Self::problem`] is asked before each search, and [`Self::audit`] after it.
@@ -123,6 +128,13 @@ pub trait Narrate: Protocol {
     /// names.
     fn describe_durable(&self, durable: &Self::Durable) -> Description {
         Description::of_debug(durable)
+    }
+
+    /// Further fields about the `keys` that clients use, which the replica may not have stored yet.
+    #[doc(hidden)]
+    fn describe_keys(&self, durable: &Self::Durable, keys: &BTreeSet<Key>) -> Description {
+        let _ = (durable, keys);
+        Description::default()
     }
 
     /// Why a replica has refused or ignored a message, as a predicate: "refuses its vote: its own
@@ -207,6 +219,12 @@ impl<'a, P: Protocol> Past<'a, P> {
     #[must_use]
     pub fn now(&self) -> &View<'a, P> {
         &self.views[self.views.len() - 1]
+    }
+
+    /// The state before the last step, if there is a step.
+    #[must_use]
+    pub fn before(&self) -> Option<&View<'a, P>> {
+        self.views.iter().nth_back(1)
     }
 
     /// The number of the step since which something has been true, if it is true now.

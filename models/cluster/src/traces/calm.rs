@@ -9,7 +9,7 @@ use crate::inspection::notes;
 use crate::invariants::INTERSECTION;
 use crate::model::recording::{Event, Recording};
 use crate::properties::calm::named;
-use crate::traces::rows::{heard, rows};
+use crate::traces::rows::{heard, rows_with};
 use crate::traces::titles::with_titles;
 use crate::traces::trace::{FAULTS_END, label, moment, sent_by, title};
 use crate::{Action, Address, Body, Cluster, Judge, Moment, Narrate, Property, Row, State, Story};
@@ -263,7 +263,12 @@ impl<P: Narrate> Narrator<'_, P> {
             });
         let mut clients = heard(&self.end.history, self.end.clients.len());
         clients.push(latest.collect());
-        CalmStep { moment, replicas: rows(self.cluster, &state), clients }
+        let probes = self.events.iter().filter_map(|it| {
+            let Event::Ask(envelope) = &it.0 else { return None };
+            let Body::Request(request) = &envelope.body else { return None };
+            Some(request.operation.clone())
+        });
+        CalmStep { moment, replicas: rows_with(self.cluster, &state, probes.collect()), clients }
     }
 }
 

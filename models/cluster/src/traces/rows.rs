@@ -1,10 +1,12 @@
 //! Presents one state as the rows of a table. A replica's row shows its fields, and a client's row
 //! shows its requests and their replies.
 
+use std::collections::BTreeSet;
+
 use crate::traces::titles::with_titles;
-use crate::{Address, Cluster, Description, Field, Narrate, State};
+use crate::{Address, Client, Cluster, Description, Field, Narrate, State};
 use holdfast_contract::consistency::History;
-use holdfast_contract::vocabulary::ReplicaId;
+use holdfast_contract::vocabulary::{Key, Operation, ReplicaId};
 
 /// One replica in a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,10 +42,27 @@ pub(crate) fn columns(rows: &[Row]) -> Vec<&str> {
 }
 
 pub(crate) fn rows<P: Narrate>(cluster: &Cluster<P>, state: &State<P>) -> Vec<Row> {
-    cluster.replicas().map(|replica| row(cluster, state, replica)).collect()
+    rows_with(cluster, state, Vec::new())
 }
 
-fn row<P: Narrate>(cluster: &Cluster<P>, state: &State<P>, replica: ReplicaId) -> Row {
+/// The rows, which also cover the keys of `probes`. No script and no history has those requests.
+pub(crate) fn rows_with<P: Narrate>(
+    cluster: &Cluster<P>,
+    state: &State<P>,
+    probes: Vec<Operation>,
+) -> Vec<Row> {
+    let scripted = cluster.clients.iter().flat_map(Client::asks).map(|it| it.operation());
+    let sent = state.history.operations().map(|(_, it)| it.operation.clone());
+    let keys = scripted.chain(sent).chain(probes).filter_map(|it| it.key().cloned()).collect();
+    cluster.replicas().map(|replica| row(cluster, state, replica, &keys)).collect()
+}
+
+fn row<P: Narrate>(
+    cluster: &Cluster<P>,
+    state: &State<P>,
+    replica: ReplicaId,
+    keys: &BTreeSet<Key>,
+) -> Row {
     let (protocol, place) = (&cluster.protocol, state.place(replica));
     let on_disk = |durable: &Option<_>| {
         let durable: Option<&crate::Shared<P::Durable>> = durable.as_ref();
@@ -53,6 +72,9 @@ fn row<P: Narrate>(cluster: &Cluster<P>, state: &State<P>, replica: ReplicaId) -
         Some(process) => protocol.describe(&process.replica),
         None => on_disk(&place.disk.written),
     };
+    if let Some(durable) = &place.disk.written {
+        description = description.and(protocol.describe_keys(durable, keys));
+    }
     if place.disk.synced != place.disk.written {
         let (written, synced) = (on_disk(&place.disk.written), on_disk(&place.disk.synced));
         let behind = written.fields().filter(|(name, field)| synced.get(name) != Some(field));

@@ -65,8 +65,8 @@ macro_rules! numbers {
             }
 
             fn read(text: &str) -> Result<Self, String> {
-                let number: $wide = text.parse().map_err(|error| format!("{error}"))?;
-                let range = || format!("{number} is not in {}..={}", Self::MIN, Self::MAX);
+                let number: $wide = text.parse().map_err(|_| "expected a whole number")?;
+                let range = || format!("{number} is not between {} and {}", Self::MIN, Self::MAX);
                 number.try_into().map_err(|_| range())
             }
         })+

@@ -233,9 +233,9 @@ mod tests {
     #[test]
     fn what_is_wrong_is_reported_with_the_setting() {
         for (name, value, problem) in [
-            ("n", "9", "9 is not in 1..=7"),
-            ("n", "x", "invalid digit found in string"),
-            ("w", "300", "300 is not in 0..=255"),
+            ("n", "9", "9 is not between 1 and 7"),
+            ("n", "x", "expected a whole number"),
+            ("w", "300", "300 is not between 0 and 255"),
             ("w", "4", "n is 3"),
             ("down", "0,99", "\"99\" is no replica: they are numbers, like 0,2"),
             ("r", "1", "there is no such setting; there are n, w, limit, down"),

@@ -14,6 +14,7 @@ mod well_formed;
 mod probe;
 mod describe;
 mod narrate;
+mod overwrite;
 mod refusals;
 mod violations;
 mod replicated;

@@ -25,7 +25,7 @@ pub(super) const SECTION: Section<SingleLeader> = designs! {
             reached AN_UPDATE_IS_ACKNOWLEDGED;
             holds REPLICAS_CONVERGE, REPLICAS_ARE_WELL_FORMED, CONVERGES;
         "read";
-            reached A_READ_FINDS_A_VALUE;
+            reached A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
             violated REGULAR 6;
         "skewed-read";
             reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
@@ -52,7 +52,7 @@ pub(super) const SECTION: Section<SingleLeader> = designs! {
             reached AN_UPDATE_IS_ACKNOWLEDGED;
             holds REPLICAS_CONVERGE, REPLICAS_ARE_WELL_FORMED, CONVERGES;
         "read";
-            reached A_READ_FINDS_A_VALUE;
+            reached A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
             violated REGULAR 8;
         "skewed-read";
             reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
@@ -78,7 +78,7 @@ pub(super) const SECTION: Section<SingleLeader> = designs! {
             reached AN_UPDATE_IS_ACKNOWLEDGED;
             holds REPLICAS_CONVERGE, REPLICAS_ARE_WELL_FORMED, CONVERGES;
         "read";
-            reached A_READ_FINDS_A_VALUE;
+            reached A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
             holds REGULAR;
         "skewed-read";
             reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
@@ -103,7 +103,7 @@ pub(super) const SECTION: Section<SingleLeader> = designs! {
             reached AN_UPDATE_IS_ACKNOWLEDGED;
             holds REPLICAS_CONVERGE, REPLICAS_ARE_WELL_FORMED, CONVERGES;
         "read";
-            reached A_READ_FINDS_A_VALUE;
+            reached A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
             holds REGULAR;
         "skewed-read";
             reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;

@@ -27,7 +27,7 @@ pub(super) const SECTION: Section<Certification> = designs! {
             reached EVERY_UPDATE_IS_ACKNOWLEDGED;
             holds REPLICAS_CONVERGE, QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
         "read" A_TIMEOUT;
-            reached A_READ_FINDS_A_VALUE;
+            reached A_READ_FINDS_A_VALUE, ANOTHER_LEADS;
             violated REGULAR 8;
         "skewed-read";
             reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;

@@ -4,7 +4,7 @@
 use super::predicates::{applied_writes, gives_way_knowingly};
 use super::properties::NO_WRITE_GIVES_WAY_UNSEEN;
 use crate::machine::event::{Change, Event, Stamp};
-use crate::{Convergent, Durable, Message, Replica, Timer, Version};
+use crate::{Convergent, Durable, Message, RegisterRule, Replica, Timer, Version};
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{Description, Item, Narrate, Property, View, Violation, derived_kinds};
@@ -20,7 +20,7 @@ impl Narrate for Convergent {
     fn message(message: &Message) -> String {
         match message {
             Message::Events(events) => {
-                let told = events.iter().map(|event| format!("{} ({})", change(event), event.dot));
+                let told = events.iter().map(with_its_id);
                 told.collect::<Vec<_>>().join(", ")
             }
             Message::Have(dots) => format!("I have {dots}"),
@@ -44,10 +44,8 @@ impl Narrate for Convergent {
     }
 
     fn describe(&self, replica: &Replica) -> Description {
-        let delayed = replica
-            .waiting
-            .values()
-            .map(|event| Item::new(format!("{} ({})", change(event), event.dot)).tentative(true));
+        let delayed =
+            replica.waiting.values().map(|event| Item::new(with_its_id(event)).tentative(true));
         Description::default()
             .with_items("delayed", delayed)
             .and(self.describe_durable(&replica.durable))
@@ -58,7 +56,7 @@ impl Narrate for Convergent {
             cell.register.versions().iter().map(move |version| {
                 let value =
                     version.value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
-                Item::new(format!("{key} = {value} ({}, time {})", version.dot, version.stamp.time))
+                Item::new(format!("{key} = {value} ({})", origin(version)))
             })
         });
         let shown =
@@ -77,16 +75,19 @@ impl Narrate for Convergent {
             if was == Some(cell) {
                 continue;
             }
-            let shown = match cell.shown() {
+            let mut shown = match cell.shown() {
                 Outcome::Found(None) => format!("shows nothing at {key}"),
                 found => format!("shows {key} = {found}"),
             };
+            let versions = cell.register.versions();
+            if let (RegisterRule::LastWriter { .. }, [winner]) = (self.register, versions) {
+                shown += &format!(" with timestamp {}", winner.stamp.time);
+            }
             if was.map(crate::Cell::shown) == Some(cell.shown()) {
                 told.push(format!("still {shown}"));
             } else {
                 told.push(shown);
             }
-            let versions = cell.register.versions();
             if versions.len() > 1 {
                 let values = versions.iter().map(|version| match &version.value {
                     Some(value) => value.to_string(),
@@ -117,13 +118,14 @@ impl Narrate for Convergent {
             |of: &Replica| of.durable.cells.get(key).map(|cell| cell.register.versions().to_vec());
         let written = |version: &Version| match &version.value {
             Some(value) => {
-                format!("{key} = {value} ({}, time {})", version.dot, version.stamp.time)
+                format!("{key} = {value} ({})", origin(version))
             }
-            None => format!("the deletion of {key} ({}, time {})", version.dot, version.stamp.time),
+            None => format!("the deletion of {key} ({})", origin(version)),
         };
         let mut all = view.running().filter_map(|(_, other)| versions(other)).flatten();
         let lost = all.find(|version| version.dot == dot);
-        let lost = lost.map_or_else(|| format!("a write of {key} ({dot})"), |it| written(&it));
+        let lost =
+            lost.map_or_else(|| format!("a write of {key} (update {dot})"), |it| written(&it));
         let kept = versions(replica).and_then(|kept| kept.first().map(written));
         let what = format!(
             "Lost: at {id}, {lost} gave way to {}, whose replica had not seen it",
@@ -132,6 +134,14 @@ impl Narrate for Convergent {
         let why = "of two concurrent writes, one replaces the other";
         Some(Violation { what, why: Some(why.to_owned()) })
     }
+}
+
+fn with_its_id(event: &Event) -> String {
+    format!("{} (update {})", change(event), event.dot)
+}
+
+fn origin(version: &Version) -> String {
+    format!("timestamp {}, update {}", version.stamp.time, version.dot)
 }
 
 fn change(event: &Event) -> String {

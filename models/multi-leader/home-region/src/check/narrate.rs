@@ -1,6 +1,8 @@
 //! Describes messages, timeouts and state changes in words, for the model checker's traces and
 //! sequence diagrams.
 
+use std::collections::BTreeSet;
+
 use crate::machine::state::{Change, Entry};
 use crate::{Durable, HomeRegion, Message, Record, Replica, Timer};
 use holdfast_cluster::answers::Specified;
@@ -52,9 +54,6 @@ impl Narrate for HomeRegion {
     }
 
     fn describe_durable(&self, durable: &Durable) -> Description {
-        let homes = durable.records.iter().map(|(key, record)| {
-            Item::new(format!("{key} at {}", record.home)).of_epoch(record.epoch.0)
-        });
         let versions = durable.records.iter().flat_map(|(key, record)| {
             record.versions.iter().map(move |(stamp, value)| {
                 let value = value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
@@ -63,8 +62,18 @@ impl Narrate for HomeRegion {
         });
         Description::default()
             .with_some("recovering", durable.doubt.map(|_| "yes"))
-            .with_items("homes", homes)
             .with_items("versions", versions)
+    }
+
+    fn describe_keys(&self, durable: &Durable, keys: &BTreeSet<Key>) -> Description {
+        let records = || keys.iter().map(|key| (key, durable.record(self, key)));
+        let homes = records()
+            .map(|(key, it)| Item::new(format!("{key} at {}", it.home)).of_epoch(it.epoch.0));
+        let shown = records().map(|(key, it)| match it.latest() {
+            Some((_, Some(value))) => Item::new(format!("{key} = {value}")),
+            Some((_, None)) | None => Item::new(format!("{key} = nothing")),
+        });
+        Description::default().with_items("homes", homes).with_items("shows", shown)
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
