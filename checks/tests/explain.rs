@@ -127,6 +127,8 @@ fn by_default_the_property_that_answers_the_question_is_explained() {
     // The scenario's first violation belongs to another property.
     let told = check(&["explain", "majority-elects-anybody"]).out;
     assert!(told.contains("\nno-acknowledged-update-is-lost\n"), "{told}");
+    // The write is bound to be lost before the lemma fails, and a read shows that afterwards.
+    assert!(told.contains("finds nothing"), "{told}");
     let holds = check(&["explain", "one-follower-of-one-acknowledges"]).out;
     assert!(holds.contains("holds in all") && holds.contains("What does happen:"), "{holds}");
 }

@@ -189,7 +189,8 @@ fn the_form_submits_what_it_shows_and_keeps_the_focus() {
         submit("majority+replicas=5", "members", "0, 1,2")
             .contains("with replicas 5 and members 0,1,2")
     );
-    assert!(submit("strict-quorums", "n", "4").contains("there are 3 replicas"));
+    assert!(submit("strict-quorums+replicas=3", "n", "4").contains("there are 3 replicas"));
+    assert!(submit("majority", "replicas", "5").contains("with replicas 5\t"), "members follow");
     let wrong = submit("strict-quorums", "w", "two replicas");
     assert!(
         wrong.contains("The setting w cannot be “two replicas”: expected a whole number."),
@@ -320,8 +321,8 @@ fn figure_8_goes_on_to_the_overwritten_entry() {
     let Some(mut browser) = Browser::start() else { return };
     let served = served("old-entries-count");
     browser.open(&served.address("", 0));
-    let finding = browser
-        .shows("#finding", "The first to fail is leaders-are-complete: violated in 17 steps");
+    let finding =
+        browser.shows("#finding", "Also on this path, leaders-are-complete: violated in 17 steps");
     assert!(finding.starts_with("✗ Overwritten: "), "{finding}");
     let steps = browser.shows("#steps", "breaks leaders-are-complete");
     assert!(steps.trim_end().ends_with("breaks committed-entries-stay"), "{steps}");
@@ -421,6 +422,7 @@ fn wrong_addresses_and_foreign_names_are_refused() {
         ("localhost", "/.film/0/99", "no path 0/99"),
         ("localhost", "/.states/0/x", "0/x is no path"),
         ("localhost", "/?scenario=asynchronous-failovr", "did you mean asynchronous-failover"),
+        ("localhost", "/?scenaro=asynchronous-failover", "names no scenario"),
         ("localhost", "/?scenario=asked&settings=0", "another run printed this address"),
         ("localhost", "/evidence?row=design-majority&property=regula", "regular"),
         ("elsewhere.example", "/", "127.0.0.1 or localhost"),

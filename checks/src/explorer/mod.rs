@@ -204,6 +204,9 @@ impl Server {
         let first = self.first.as_ref().map(|(own, world)| (own.as_str(), Arc::clone(world)));
         let (is_first, query) =
             (first.as_ref().is_some_and(|it| it.0 == spelt), Query::read(spelt));
+        if !spelt.is_empty() && query.name("scenario").is_none() {
+            return Err("the address names no scenario".into());
+        }
         let Some(name) = query.name("scenario").filter(|_| !is_first) else { return Ok(first) };
         if query.name("settings").is_some() {
             return Err("another run printed this address: repeat its command".into());

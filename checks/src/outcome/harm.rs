@@ -28,11 +28,15 @@ impl Harm {
         let case = with_losses(case);
         let is_harm = |statement: &Statement| is_harm(&case, statement);
         (lemma.statement.kind == Kind::Invariant && !is_harm(&lemma.statement)).then_some(())?;
-        let harms =
-            Vec::from_iter((0..case.statements.len()).filter(|at| is_harm(&case.statements[*at])));
-        let film = case.cluster.film(path).filter(|_| !harms.is_empty())?;
-        let mut earlier = film.frames.iter().rev().skip(1).flat_map(|it| &it.violations);
-        earlier.all(|(at, _)| !harms.contains(at)).then_some(())?;
+        let film = case.cluster.film(path)?;
+        // An earlier harm is part of the trace already, unless only a later read shows it.
+        let is_shown = |harm: usize| {
+            let mut earlier = film.frames.iter().rev().skip(1).flat_map(|it| &it.violations);
+            earlier.any(|(at, _)| *at == harm) && film.finished(harm).is_none()
+        };
+        let is_sought = |at: &usize| is_harm(&case.statements[*at]) && !is_shown(*at);
+        let harms = Vec::from_iter((0..case.statements.len()).filter(is_sought));
+        harms.first()?;
 
         let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
         let ticket = supervisor.watch(Duration::from_secs(60));

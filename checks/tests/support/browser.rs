@@ -214,7 +214,7 @@ impl Browser {
         let ((steps, _), (_, lemma)) =
             after.split_once(' ').zip(after.split_once(". ")).expect("a sentence");
         let steps: usize = steps.parse().expect("a number");
-        let happened = if before.ends_with("first to fail is ") {
+        let happened = if before.ends_with("Also on this path, ") {
             lemma
         } else {
             before.lines().next().expect("a line")

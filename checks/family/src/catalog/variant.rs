@@ -101,7 +101,10 @@ impl<'a> Variant<'a> {
     /// The changes in words, such as "ack async and election majority".
     #[must_use]
     pub fn changed(&self) -> String {
-        let changes = self.changes.iter().map(|it| format!("{} {}", it.flag, it.value));
+        let changes = self.changes.iter().map(|it| match it.flag {
+            "without" => format!("{} switched off", it.value),
+            flag => format!("{flag} {}", it.value),
+        });
         Vec::from_iter(changes).join(" and ")
     }
 

@@ -1,7 +1,7 @@
 //! The page of a cell that has no counterexample: its answer, its trials, what they leave out, and
 //! its theorem.
 
-use holdfast_cluster::designs::{FRESH, WRITABLE};
+use holdfast_cluster::designs::WRITABLE;
 use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_cluster::{Environment, Verdict};
 use holdfast_contract::settings::GivenUp;
@@ -44,14 +44,12 @@ const FAULTS: [Fault; 4] = [
 pub(crate) fn page(grounds: &Grounds<'_>, table: &str, address: Address<'_>) -> String {
     let Grounds { design, about, cell, trials } = grounds;
     let title = format!("{design}: {}", cell.guarantee);
-    let first = trials.first().and_then(|(it, _)| Some(it.claims[it.selected(cell.property)?].0));
     let mut body = format!(
         "<p><a href=\"{}\">Table of designs</a></p>\n<h1>{}</h1>\n<p>{}</p>\n\
-         <p>The guarantee is: {}</p>\n<p id=\"finding\"><b class=\"{}\">{}</b>: {}</p>\n",
+         <p id=\"finding\"><b class=\"{}\">{}</b>: {}</p>\n",
         escaped(table),
         escaped(&title),
         escaped(about),
-        escaped(first.map_or("", |it| it.sentence)),
         tone_of(cell),
         escaped(&cell.words),
         escaped(&meaning(grounds)),
@@ -72,9 +70,8 @@ fn meaning(Grounds { cell, trials, .. }: &Grounds<'_>) -> String {
     let has_only_holding = cell.trials.iter().all(|(_, it)| *it == Verdict::Holds);
     match cell.answer {
         Answer::Proved => "it follows from a theorem, and holds in every trial below.".to_owned(),
-        Answer::Holds if cell.words.contains('*') => {
-            "in every state of the trials below, the copies become equal in a few orders of steps \
-             without further faults. Other orders were not tried."
+        Answer::Holds if cell.property == CONVERGENCE.0 => {
+            "it is true in the trials below. Each says which orders of steps it has tried."
                 .to_owned()
         }
         Answer::Holds => "it is true in every reachable state of the trials below.".to_owned(),
@@ -153,7 +150,9 @@ fn trial(
     let witnesses = entry.claims.iter().enumerate().filter(|(_, it)| it.0.kind == Kind::Witness);
     let witnesses = witnesses
         .map(|(at, (it, _))| format!("{}: {}", link(it.name, it.name), escaped(&found(at))));
+    let checked = entry.selected(property).map_or("", |at| entry.claims[at].0.sentence);
     let lines = [
+        ("Must hold", escaped(checked)),
         ("Result", escaped(&result)),
         ("Witnesses", Vec::from_iter(witnesses).join("<br>")),
         ("Clients", escaped(&clients(entry.clients).join(". "))),
@@ -183,16 +182,9 @@ fn left_out(Grounds { cell, trials, .. }: &Grounds<'_>) -> String {
         }
         _ => "The design also faces random runs, with more requests and crashes.",
     };
-    let calm = match cell.property {
-        FRESH | WRITABLE => "",
-        property if property == CONVERGENCE.0 => {
-            " After a failover, convergence is checked in a few orders of steps without faults."
-        }
-        _ => "",
-    };
     format!(
         "<h2>What was not tried</h2>\n<p>None of these trials has:</p>\n<ul>{items}</ul>\n\
-         <p>{more}{calm} <code>{} ask</code> tries other faults.</p>\n",
+         <p>{more} <code>{} ask</code> tries other faults.</p>\n",
         escaped(program())
     )
 }

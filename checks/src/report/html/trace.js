@@ -129,7 +129,7 @@ function showFinding() {
     const main = atEnd ? { ...firstViolation(last), what: atEnd.what } : first;
     const later = (film.calm ?? false) === false ? "" : ", as the steps after “Faults end” show";
     tell("bad", `✗ ${main.what}.`, `${verdict(main)}${later}. ${world.properties[main.property].rule}`,
-      first.property !== main.property && `The first to fail is ${verdict(first)}. ${first.what}.`);
+      first.property !== main.property && `Also on this path, ${verdict(first)}. ${first.what}.`);
   } else if (found) {
     tell(found.tone, found.told, `${found.property}: ${found.verdict}. ${world.properties[own].rule}`);
   } else if (asked && !asked.path) {

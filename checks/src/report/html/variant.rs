@@ -45,7 +45,10 @@ pub(crate) fn opened(
 fn with<'a>(mut variant: Variant<'a>, fields: &[Field<'_>]) -> Result<Variant<'a>, Failure> {
     let Variant { family, origin, .. } = variant;
     let mut open = Vec::from_iter(fields.iter().filter(|(_, text)| !text.trim().is_empty()));
-    let mut changes = Vec::new();
+    let (mut changes, choices) = (Vec::new(), variant.configuration.choices());
+    if let Some((name, _)) = fields.iter().find(|(name, _)| value(&choices, name).is_none()) {
+        return Err(Failure::Usage(format!("this design has no setting {name}")));
+    }
     loop {
         let (now, known) = (variant.configuration.choices(), changes.len());
         let differing = open.extract_if(.., |(name, text)| value(&now, name) != Some(text.trim()));
@@ -89,8 +92,10 @@ fn form(variant: &Variant<'_>, fields: &[Field<'_>], error: Option<&str>) -> Str
     let (wrong, error) = (wrong.flatten(), error.unwrap_or_default());
     let field = |choice: &Choice| {
         let typed = fields.iter().find(|(name, text)| *name == choice.name && !text.is_empty());
-        let text = typed.map(|it| it.1).or(value(&choices, choice.name)).unwrap_or_default();
-        field(choice, text, wrong == Some(choice.name))
+        let now = value(&choices, choice.name).unwrap_or_default();
+        let is_stated = variant.origin.settings.iter().any(|it| it.flag == choice.name);
+        let text = typed.map(|it| it.1).or(is_stated.then_some(now));
+        field(choice, (text, now), wrong == Some(choice.name))
     };
     let (mut first, mut others): (Vec<_>, Vec<_>) =
         choices.iter().partition(|it| FIRST.contains(&it.name));
@@ -105,7 +110,7 @@ fn form(variant: &Variant<'_>, fields: &[Field<'_>], error: Option<&str>) -> Str
     format!(
         "<form id=\"settings\" tabindex=\"-1\" action=\"/designs#show\">\
          <input type=\"hidden\" name=\"row\" value=\"design-{}\">\
-         <p class=\"faint\">{} A field that you leave empty follows the others.</p>{first}\
+         <p class=\"faint\">{} A field in grey is empty, and follows the others.</p>{first}\
          <p id=\"error\" class=\"bad\" role=\"alert\">{}</p>\
          <p><button id=\"show\">Show the row</button> <a href=\"/designs\">Close</a></p>{more}</form>",
         escaped(variant.origin.name),
@@ -129,7 +134,13 @@ fn plain(text: &str) -> String {
 }
 
 /// The input for one setting, which is a list of its values or else any text, and its meaning.
-fn field(Choice { name, about, values, .. }: &Choice, value: &str, is_wrong: bool) -> String {
+/// Without a `text`, it shows the value that the setting has `now`.
+fn field(
+    Choice { name, about, values, .. }: &Choice,
+    (text, now): (Option<&str>, &str),
+    is_wrong: bool,
+) -> String {
+    let value = text.unwrap_or(now);
     let wrong = if is_wrong { " aria-invalid=\"true\"" } else { "" };
     let attributes =
         format!("id=\"set-{name}\" name=\"{name}\" aria-describedby=\"about-{name}\"{wrong}");
@@ -145,7 +156,8 @@ fn field(Choice { name, about, values, .. }: &Choice, value: &str, is_wrong: boo
         });
         format!("<select {attributes}>{}</select>", String::from_iter(options))
     } else {
-        format!("<input {attributes} value=\"{}\">", escaped(value))
+        let (text, now) = (escaped(text.unwrap_or_default()), escaped(now));
+        format!("<input {attributes} value=\"{text}\" placeholder=\"{now}\">")
     };
     format!(
         "<div class=\"field\"><label for=\"set-{name}\">{name}</label>{input}\
