@@ -230,7 +230,7 @@ fn flags_that_contradict_each_other_are_refused() {
     assert_refused(&about(&["--partition", "0-5"]), &["there is no replica 5"]);
     assert_refused(&about(&["--partitions", "2"]), &["--partition"]);
     assert_refused(&about(&["--compact-after", "0"]), &["--compact-after", "1 at least"]);
-    assert_refused(&about(&["--writers", "0"]), &["--writers", "1..=3"]);
+    assert_refused(&about(&["--writers", "0"]), &["--writers", "between 1 and 3"]);
 }
 
 #[test]

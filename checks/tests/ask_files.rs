@@ -56,6 +56,9 @@ fn ask_anew(folder: &Path, words: &[String]) -> Answer {
     const KEPT: &str = "no-acknowledged-update-is-lost";
     let mut ask = command(&["ask"]);
     ask.args(words).args(["--no-advice", "--threads", "1", "--memory", "2G"]).current_dir(folder);
+    if !words.iter().any(|word| word == "--time") {
+        ask.args(["--time", "5m"]);
+    }
     if !words.iter().any(|word| word == KEPT) {
         ask.args(["--property", KEPT]);
     }

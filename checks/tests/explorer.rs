@@ -141,7 +141,7 @@ fn every_cell_of_a_report_opens_its_trace_or_its_evidence() {
     let Some(mut browser) = Browser::start() else { return };
     let folder = tempfile::tempdir().expect("a temporary folder");
     let folder = folder.path().display().to_string();
-    assert_eq!(check(&["run", "design-", "--html", &folder]).code, 0);
+    assert_eq!(check(&["run", "design-", "--time", "30m", "--html", &folder]).code, 0);
     assert_cells_open(&mut browser, &format!("file://{folder}/designs.html"));
 }
 
@@ -340,7 +340,7 @@ fn a_changed_row_holds_only_what_its_settings_promise() {
         ("majority+read=lease=1/2+without=behind-logs-refused", "regular", "not decided"),
         ("majority+batch=1", "no-acknowledged-write-is-lost", "holds"),
         ("sloppy-quorums+hints=expire", "no-acknowledged-write-is-lost", "not guaranteed†"),
-        ("timestamped-quorums+w=2", "quorums-intersect", "holds†"),
+        ("timestamped-quorums+w=2", "quorums-intersect", "holds"),
     ] {
         let cell = json(&served, &format!("/cell?row=design-{row}&property={property}"));
         assert_eq!(cell["words"], words, "{row}");

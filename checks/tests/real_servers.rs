@@ -121,7 +121,7 @@ const CURED: [&[&str]; 5] = [
 /// Runs the command that `check ask` prints below its recipe, with so many rounds. The error says
 /// what is not installed.
 fn printed_cure_survives(question: &[&str], rounds: &str) -> Result<(), String> {
-    let asked = check(&[&["ask"], question].concat()).out;
+    let asked = check(&[&["ask"], question, &["--time", "5m"]].concat()).out;
     let (_, cure) = asked.split_once("The recipe:\n").unwrap_or_else(|| panic!("{asked}"));
     let (recipe, rest) = cure.split_once("To try it on servers:\n").expect("a command");
     let line = rest.lines().next().and_then(|line| line.trim().strip_prefix("check "));

@@ -12,8 +12,9 @@ use crate::catalog::variant::Variant;
 use crate::catalog::{Family, find, is_own};
 use crate::designs::{Answer, Cell, Designs, Row};
 use crate::outcome::Outcome;
-use crate::report::html::designs::{table, tone_of};
+use crate::report::html::designs::table;
 use crate::report::html::evidence::{self, Grounds};
+use crate::report::html::tone_of;
 use crate::report::html::variant::opened;
 use crate::resources::Limits;
 use crate::run::rows;
@@ -34,7 +35,8 @@ impl Table {
         Self { families, limits, own: Searches::default(), cells: Searches::default() }
     }
 
-    /// The start page, with the form of a row if `query` names one. `None` if no family has designs.
+    /// The start page, with the form of a row if `query` names one. `None` if no family has
+    /// designs.
     pub(super) fn page(&self, query: &Query) -> Result<Option<String>, Unanswered> {
         let Self { families, limits, .. } = *self;
         let search = move |mut watch: &_| {

@@ -6,7 +6,7 @@
 use holdfast_products::{Chosen, Product, Setting};
 
 use super::conflicts::{Evidence, evidence};
-use super::model::{Model, Outcome, TIME_FOR_A_GAP, relevant_flags};
+use super::model::{Model, Outcome, relevant_flags};
 use super::placeholders::{Missing, command};
 use super::product::Asked;
 use super::scopes::Scope;
@@ -99,7 +99,7 @@ fn unconfirmed(
     let all: Vec<_> = product.settings.iter().filter(differs).collect();
     let matter = || {
         let [with, without] = [&scope.chosen, &scope.confirmed]
-            .map(|it| model.outcomes(it, properties, TIME_FOR_A_GAP));
+            .map(|it| model.outcomes(it, properties, model.time_for_a_gap));
         let is_weaker = |(with, without)| with != Outcome::Violated && without != Outcome::Holds;
         with[0] != Outcome::Violated
             && (with.into_iter().zip(without).any(is_weaker)

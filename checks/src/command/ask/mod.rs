@@ -77,6 +77,9 @@ const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_secs(2);
 /// The time limit for finding safer settings for a product, which may need several changes.
 const TIME_FOR_A_RECIPE: Duration = Duration::from_secs(30);
 
+/// See [`Model::time_for_a_gap`].
+const TIME_FOR_A_GAP: Duration = Duration::from_secs(10);
+
 /// Time limit for finding the deciding settings of a *yes*.
 const TIME_FOR_DECIDING: Duration = Duration::from_secs(6);
 
@@ -191,7 +194,8 @@ impl Ask {
         conflicts::refuse_contradictions(product, &asked)?;
         let (more, resources) = (&product::more(&self.flags), &self.limits.of_a_question());
         let until = Instant::now() + self.limits.time.unwrap_or(USUAL_TIME);
-        let model = Model { families, more, resources, until };
+        let time_for_a_gap = self.stretched(TIME_FOR_A_GAP);
+        let model = Model { families, more, resources, until, time_for_a_gap };
         let configured = |chosen: &Chosen<'_>| model.configured(chosen);
         let Weakest { scope, gaps, causes, unfinished } =
             weakest(&model, (product, &asked), |scope| self.compared(&model, scope))?;
@@ -368,12 +372,18 @@ impl Ask {
         idle.into_iter().chain(clocks.into_iter().map(|it| (it, None))).collect()
     }
 
+    /// The time limit of a `part` of the work. It grows with a `--time` above the usual one.
+    fn stretched(&self, part: Duration) -> Duration {
+        let whole = self.limits.time.unwrap_or(USUAL_TIME).max(USUAL_TIME);
+        whole.mul_f64(part.div_duration_f64(USUAL_TIME))
+    }
+
     /// The time limit for finding safer settings. It shares `--time` with the main search, which
     /// took `used`.
     fn time_for_a_cure(&self, words: &Words, used: Duration) -> Duration {
         let usual = match words.product {
             _ if self.options.only_small => TIME_FOR_A_QUICK_CURE,
-            Some(_) => TIME_FOR_A_RECIPE,
+            Some(_) => self.stretched(TIME_FOR_A_RECIPE),
             None => TIME_FOR_A_CURE,
         };
         self.limits.time.map_or(usual, |time| time.saturating_sub(used).min(usual))

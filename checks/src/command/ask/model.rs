@@ -11,9 +11,6 @@ use crate::error::Failure;
 use crate::explore::Cause;
 use crate::schedule::Resources;
 
-/// Time limit for each question that shows whether an answer depends on what files leave open.
-pub(super) const TIME_FOR_A_GAP: Duration = Duration::from_secs(10);
-
 /// Flags of the protocol that decide only what reads return.
 const OF_READS: [&str; 5] = ["read", "snapshot", "visibility", "r", "write-back"];
 
@@ -32,6 +29,9 @@ pub(super) struct Model<'a> {
     pub(super) more: &'a [String],
     pub(super) resources: &'a Resources,
     pub(super) until: Instant,
+    /// The time limit for each question that shows whether an answer depends on what files leave
+    /// open.
+    pub(super) time_for_a_gap: Duration,
 }
 
 impl<'a> Model<'a> {
@@ -86,7 +86,7 @@ impl<'a> Model<'a> {
         chosen: &Chosen<'_>,
         names: &[&'static str],
     ) -> Vec<&'static str> {
-        let all = names.iter().zip(self.outcomes(chosen, names, TIME_FOR_A_GAP));
+        let all = names.iter().zip(self.outcomes(chosen, names, self.time_for_a_gap));
         all.filter(|(_, outcome)| *outcome == Outcome::Violated).map(|(name, _)| *name).collect()
     }
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::evidence::{self, Grounds};
 use super::trace::{Exhibit, Source};
-use super::{SERVER_JS, escaped, scenario, whole};
+use super::{SERVER_JS, escaped, scenario, tone_of, whole};
 use crate::designs::{Answer, Cell, Designs, Row};
 use crate::error::Failure;
 use crate::files;
@@ -135,12 +135,4 @@ pub(crate) fn table(
     );
     let script = if is_open { [SERVER_JS, JS].concat() } else { String::new() };
     whole("Holdfast: what each replication design guarantees", &body, (CSS, &script))
-}
-
-pub(crate) const fn tone_of(cell: &Cell) -> &'static str {
-    match cell.answer {
-        Answer::Proved | Answer::Holds => "good",
-        Answer::Fails(_) => "bad",
-        Answer::Undecided => "open",
-    }
 }

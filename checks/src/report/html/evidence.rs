@@ -6,8 +6,7 @@ use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_cluster::{Environment, Verdict};
 use holdfast_contract::settings::GivenUp;
 
-use super::designs::tone_of;
-use super::{escaped, whole};
+use super::{escaped, tone_of, whole};
 use crate::catalog::{Entry, is_own, program};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::{Answer, Cell};

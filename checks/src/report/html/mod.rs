@@ -13,6 +13,7 @@ use holdfast_text::escaped;
 
 use super::{Outcome, known_for};
 use crate::catalog::Entry;
+use crate::designs::{Answer, Cell};
 use crate::explore::Trace;
 use crate::verdict::{Finding, Judged, Statement};
 use trace::{Exhibit, Source};
@@ -45,6 +46,14 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> String {
         judged.trace = None;
     }
     Exhibit::of(entry, findings).page(Source::Report)
+}
+
+pub(crate) const fn tone_of(cell: &Cell) -> &'static str {
+    match cell.answer {
+        Answer::Proved | Answer::Holds => "good",
+        Answer::Fails(_) => "bad",
+        Answer::Undecided => "open",
+    }
 }
 
 const fn tone(found: Finding) -> &'static str {
