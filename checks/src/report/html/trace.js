@@ -243,7 +243,7 @@ function table(frame, before) {
     return element("td", { className: `${isChanged ? "changed" : ""} ${replica.down ? "stopped" : ""}` }, content);
   };
   const titles = frame.replicas.map((replica) => replica.title + (replica.down ? " (down)" : ""));
-  const isTurned = names.length > 8;
+  const isTurned = names.length > (innerWidth < 640 ? titles.length : 8);
   const cells = isTurned
     ? names.map((name) => frame.replicas.map((replica, id) => cell(replica, id, name)))
     : frame.replicas.map((replica, id) => names.map((name) => cell(replica, id, name)));
