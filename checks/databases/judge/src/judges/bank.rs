@@ -56,9 +56,24 @@ pub(super) fn judge(case: &mut Case<'_>) {
                 "only one read shows the total: say `--initial {total}` if the accounts began with that"
             ))
         }
+        (None, Some((_, total)))
+            if given.is_none() && !case.question.begins_with_any && !is_read_at_first(case) =>
+        {
+            Verdict::Undecided(format!(
+                "money may have been lost before the first read: say `--initial {total}` if the accounts began with that"
+            ))
+        }
         (None, _) => Verdict::Kept,
     };
     case.answer(&[Guarantee::ConstantTotal], &verdict);
+}
+
+/// Whether a read has returned before any transfer began, so that it shows the initial total.
+fn is_read_at_first(case: &Case<'_>) -> bool {
+    let (reads, transfers): (Vec<_>, Vec<_>) =
+        case.history.operations.iter().partition(|it| &*it.function == "read");
+    let mut ends = reads.iter().filter_map(|it| it.answer().and(it.returned));
+    ends.any(|end| transfers.iter().all(|it| end < it.call))
 }
 
 /// Whether the first read of all accounts is also the last, so that it is compared with nothing.

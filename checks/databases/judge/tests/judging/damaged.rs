@@ -6,6 +6,7 @@ use holdfast_judge::formats::parse;
 use holdfast_judge::guarantee::Guarantee;
 use holdfast_judge::judge;
 use holdfast_judge::judgement::{Question, Verdict};
+use holdfast_judge::value::Value;
 use proptest::prelude::*;
 
 const KINDS: [Data; 12] = [
@@ -165,7 +166,8 @@ fn passes(data: Data, calls: &[Call]) -> (String, bool) {
     let text = String::from_iter(lines.into_iter().map(|(_, line)| line));
     let is_weak = matches!(data, Data::Counter | Data::Set | Data::Queue);
     let guarantee = is_weak.then_some(Guarantee::Linearizable);
-    let question = Question { data: Some(data), guarantee, ..Question::default() };
+    let initial = (data == Data::Bank).then_some(Value::Int(TOTAL));
+    let question = Question { data: Some(data), guarantee, initial, ..Question::default() };
     let judged = parse(&text).and_then(|mut history| judge(&mut history, &question));
     (text, judged.is_ok_and(|it| *it.overall() == Verdict::Kept))
 }

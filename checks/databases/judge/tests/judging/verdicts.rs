@@ -192,6 +192,9 @@ fn ids_are_unique_and_totals_constant() {
                 0 ok transfer {:from 0, :to 1, :amount 2}\n 0 invoke read\n 0 ok read {0 3, 1 ";
     expect(&format!("{bank}7}}"), &[(G::ConstantTotal, "kept")]);
     expect(&format!("{bank}5}}"), &[(G::ConstantTotal, "broken")]);
+    let (_, unread) = bank.split_once("5}\n").expect("it begins with a read");
+    let lost = format!("{unread}5}}\n 0 invoke read\n 0 ok read {{0 3, 1 5}}");
+    expect(&lost, &[(G::ConstantTotal, "undecided")]);
 }
 
 #[test]
