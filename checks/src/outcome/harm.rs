@@ -39,7 +39,7 @@ impl Harm {
         harms.first()?;
 
         let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
-        let ticket = supervisor.watch(Duration::from_secs(60));
+        let ticket = supervisor.watch(Duration::MAX);
         ticket.limit_states(MOST_STATES);
         let options = SearchOptions::by(Engine::After(path));
         let mut found = case.cluster.explore(&Sought::Any(harms.clone()), options, &ticket).traces;
