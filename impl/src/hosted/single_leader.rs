@@ -49,10 +49,9 @@ impl Hosted for SingleLeader {
     }
 
     fn backlog(&self, me: ReplicaId, participant: &Participant) -> Option<Backlog> {
-        let (Participant::Replica(replica), AckRule::Asynchronous) = (participant, self.ack) else {
-            return None;
-        };
+        let Participant::Replica(replica) = participant else { return None };
         let Role::Leader(leader) = &replica.role else { return None };
+        (guaranteed_followers(self, replica.members) == 0).then_some(())?;
         let followers = replica.members.difference(self.without_data()).without(me).iter();
         let confirmed = followers.map(|id| (id, leader.matched(id).0)).collect();
         Some(Backlog { last: replica.durable.log.last_position().0, confirmed })

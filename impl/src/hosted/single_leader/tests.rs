@@ -1,6 +1,7 @@
 //! Tests of single-leader replication on a node.
 
 use holdfast_models::protocol::{Effects, Input, Protocol};
+use holdfast_models::single_leader::AckTimeout;
 use holdfast_models::vocabulary::{
     ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, RequestId, Terms,
     Timestamp, Token, Value,
@@ -76,4 +77,17 @@ fn merged_writes_fill_a_datagram_and_never_exceed_it() {
             bytes + bytes / (count + 1) + 64 > room || count + 1 == usize::from(policy.batch);
         assert!(is_full, "only {bytes} bytes with {length} in each");
     }
+}
+
+#[test]
+fn a_leader_that_may_acknowledge_alone_has_a_backlog() {
+    let has_backlog = |ack, ack_timeout| {
+        let policy = SingleLeader { ack, ack_timeout, ..SingleLeader::majority(3) };
+        let leader = policy.start(FIRST_LEADER, None, Timestamp(0), &mut Effects::none());
+        policy.backlog(FIRST_LEADER, &leader).is_some()
+    };
+    assert!(has_backlog(AckRule::Asynchronous, AckTimeout::Block));
+    assert!(has_backlog(AckRule::Followers(1), AckTimeout::Degrade));
+    assert!(has_backlog(AckRule::InSync { at_least: 1 }, AckTimeout::Block));
+    assert!(!has_backlog(AckRule::Followers(1), AckTimeout::Block));
 }
