@@ -19,7 +19,7 @@ use holdfast_models::vocabulary::{Author, ClientId, Key, ReplicaId, ReplicaSet, 
 use serde::Serialize;
 
 pub use crate::config::Addresses;
-use crate::hosted::{Contents, Facts, LogFacts, Observation, Placement};
+use crate::hosted::{Contents, Facts, Listed, LogFacts, Observation, Placement, Span};
 
 /// The maximum number of replies from other replicas that wait for the driver.
 const MOST_FORWARDED: usize = 10_000;
@@ -30,6 +30,9 @@ pub type Answer = Box<dyn FnOnce(Reply) + Send>;
 /// A callback for a copy of the local store. Copying takes constant time. It is dropped while a
 /// restarted replica catches up.
 pub type Inspection = Box<dyn FnOnce(Contents) + Send>;
+
+/// A callback for a page of the cluster's keys. It is dropped if there is no fresh one.
+pub type Lister = Box<dyn FnOnce(Listed) + Send>;
 
 /// Wakes the thread that waits for answers.
 pub type Announcer = Box<dyn Fn() + Send + Sync>;
@@ -55,6 +58,8 @@ pub enum Submitted {
     Request(Submission),
     /// A read of the local store, which may lag.
     Inspection(Inspection),
+    /// A read of the keys in a span.
+    Listing(Span, Lister),
 }
 
 /// The node refuses the submission: its queue is full, or it is stopping. The request will have no
@@ -186,12 +191,20 @@ impl Submitter {
         self.put(Submitted::Request(submission))
     }
 
-    /// Requests a copy of the local store, for commands about this node, such as counting its keys.
+    /// Requests a copy of the local store.
     ///
     /// # Errors
     /// If the queue is full or the node is stopping.
     pub(crate) fn inspect(&self, inspection: Inspection) -> Result<(), Busy> {
         self.put(Submitted::Inspection(inspection)).inspect(|()| self.wake())
+    }
+
+    /// Requests the first keys of `span`.
+    ///
+    /// # Errors
+    /// If the queue is full or the node is stopping.
+    pub(crate) fn list(&self, span: Span, lister: Lister) -> Result<(), Busy> {
+        self.put(Submitted::Listing(span, lister)).inspect(|()| self.wake())
     }
 
     /// Submits the reply of another replica to a client that may wait here. If there are too many,

@@ -104,6 +104,10 @@ impl<P: Hosted, D: Disk> EventLoop<P, D> {
                 self.driver.submit(submission, now);
             }
             Some(Submitted::Inspection(inspection)) => self.driver.inspect(inspection),
+            Some(Submitted::Listing(span, lister)) => {
+                let now = self.read_clocks(host);
+                self.driver.list(span, lister, now);
+            }
             None => return false,
         }
         true

@@ -24,6 +24,7 @@ mod clock;
 mod commit;
 mod event_loop;
 mod held;
+mod listing;
 mod machine;
 mod observing;
 mod outbox;
@@ -47,7 +48,6 @@ use holdfast_models::protocol::{Effects, Input};
 use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, Reply};
 
 pub use alarms::ALL;
-#[cfg(any(test, fuzzing))]
 pub(crate) use bulk::Envelope;
 pub use clock::Clock;
 pub use event_loop::{EventLoop, Host};
@@ -66,6 +66,7 @@ use bulk::{Arrival, Bulk};
 use clients::Clients;
 use clock::timestamp;
 use held::Held;
+use listing::Listings;
 use machine::Machine;
 use outbox::Outbox;
 use peers::Peers;
@@ -100,6 +101,7 @@ pub struct Driver<P: Hosted, D> {
     peers: Peers,
     clients: Clients,
     held: Held,
+    listings: Listings,
     throttle: Throttle,
     recovery: Recovery,
     work: Work,
@@ -136,6 +138,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             peers: Peers::new(wire, &P::kinds(), settings.limits.message),
             clients: Clients::default(),
             held: Held::default(),
+            listings: Listings::default(),
             throttle: Throttle::default(),
             work: Work::default(),
         };
@@ -164,6 +167,11 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn deliver(&mut self, (from, bytes): Delivery, now: Moment) {
+        if self.protocol.lists_by_quorum().is_some()
+            && let Ok((Envelope::Listing(id, paging), _)) = Envelope::open(&bytes)
+        {
+            return self.on_listing(from, id, paging, now);
+        }
         let own = || self.machine.contents();
         match self.bulk.receive(&self.protocol, (from, &bytes), own, &mut self.peers, now) {
             Ok(Some(arrival)) => self.accept(arrival, now),
@@ -210,6 +218,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 self.step(Input::Timeout(timer), now);
             }
         }
+        self.ask_for_pages(now);
         self.clients.forget(now);
     }
 
@@ -254,7 +263,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             sender.keep_alive_deadline(&settings.timers).filter(|_| self.repeats_heartbeats());
         let parts =
             [alarms.deadline(), storage.deadline(), sender.deadline(), peers.wire.deadline()];
-        parts.into_iter().flatten().chain(heartbeat).min()
+        parts.into_iter().flatten().chain(heartbeat).chain(self.listings.deadline()).min()
     }
 
     /// Heartbeats are repeated while messages wait for the disk, unless timers are held.

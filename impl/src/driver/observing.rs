@@ -9,7 +9,7 @@ use super::clock::timestamp;
 use super::recovery::Recovering;
 use super::{Driver, Messages, Settings};
 use crate::disk::Disk;
-use crate::hosted::{Facts, Hosted, Observation};
+use crate::hosted::{Contents, Facts, Hosted, Observation};
 use crate::submission::{Inspection, Status, Submitter};
 use crate::wire::Counters;
 
@@ -149,16 +149,20 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         }
     }
 
-    /// Calls `inspection` with the replica's store. Drops it instead if the replica is not a
-    /// member, or has not caught up with its state from before the restart.
+    /// Calls `inspection` with the [shown](Self::shown) store, or else drops it.
     pub(super) fn show(&self, inspection: Inspection) {
-        let is_member = || !is_outside(&self.machine.observe().facts, self.settings.me);
-        if self.recovery.has_caught_up() && !self.machine.is_in_doubt() && is_member() {
-            inspection(
-                self.machine
-                    .contents_at(timestamp(self.alarms.checked_at(), &self.settings.timers)),
-            );
+        if let Some(contents) = self.shown() {
+            inspection(contents);
         }
+    }
+
+    /// The replica's store, unless the replica is not a member, or has not caught up with its state
+    /// from before the restart.
+    pub(super) fn shown(&self) -> Option<Contents> {
+        let is_member = || !is_outside(&self.machine.observe().facts, self.settings.me);
+        (self.recovery.has_caught_up() && !self.machine.is_in_doubt() && is_member()).then(|| {
+            self.machine.contents_at(timestamp(self.alarms.checked_at(), &self.settings.timers))
+        })
     }
 
     /// The replica's role and state.

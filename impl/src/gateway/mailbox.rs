@@ -7,7 +7,7 @@ use std::time::Instant;
 use holdfast_models::vocabulary::{ClientId, Key, LogPosition, Map, ReplicaId, Reply};
 
 use super::pipeline::Place;
-use crate::hosted::Contents;
+use crate::hosted::Listed;
 use crate::redis::command::{Inspection, Ran};
 use crate::submission::{Announcer, Submitter};
 
@@ -20,9 +20,9 @@ pub(super) enum Letter {
     Native(SocketAddr, ClientId, Reply, bool),
     /// The reply of this node's replica to a client that did not ask it.
     Stray(ClientId, Reply),
-    /// The local store, for a command that reads it. It is `None` while a restarted replica catches
-    /// up.
-    Store(Looking, Option<Contents>),
+    /// The keys for a command that lists them. They are `None` while a restarted replica catches
+    /// up, and if too few peers answer.
+    Store(Looking, Option<Listed>),
     /// The result of a script's thread.
     Ran(LaneId, Box<Ran>),
     /// The result of a scan for expired keys.

@@ -1,4 +1,4 @@
-//! Commands that read the local store: `SCAN` and `DBSIZE`.
+//! Runs the commands that list keys: `SCAN` and `DBSIZE`.
 //!
 //! A follower applies a write slightly after the leader has acknowledged it. So `SCAN` and `DBSIZE`
 //! wait until the local store has every write that this node has acknowledged. This includes the
@@ -13,7 +13,7 @@ use holdfast_models::multi_leader::home_region::Record;
 use holdfast_models::vocabulary::{Key, Map, Refusal, Token};
 
 use super::mailbox::{Letter, Looking, Mailbox, Written};
-use crate::hosted::{Contents, Facts, RegionFacts};
+use crate::hosted::{Contents, Facts, Listed, RegionFacts};
 use crate::native::Failure;
 use crate::redis::command::{Cursors, Plan, failed};
 use crate::submission::Submitter;
@@ -25,7 +25,7 @@ const PAUSE: Duration = Duration::from_millis(5);
 struct Asking(Arc<Mailbox>, Option<Looking>);
 
 impl Asking {
-    fn answer(&mut self, store: Option<Contents>) {
+    fn answer(&mut self, store: Option<Listed>) {
         if let Some(looking) = self.1.take() {
             self.0.put(Letter::Store(looking, store));
         }
@@ -42,6 +42,8 @@ pub(super) struct Looks {
     mailbox: Arc<Mailbox>,
     submitter: Submitter,
     cursors: Cursors,
+    /// The time that a command gets for each page.
+    deadline: Duration,
     /// The commands that found the store behind, each with the time of its next attempt.
     paused: VecDeque<(Instant, Looking)>,
     /// With home regions, the writes that were acknowledged through this node, and may not have
@@ -53,9 +55,14 @@ pub(super) struct Looks {
 }
 
 impl Looks {
-    pub(super) fn new(mailbox: Arc<Mailbox>, submitter: Submitter, cursors: Cursors) -> Self {
+    pub(super) fn new(
+        mailbox: Arc<Mailbox>,
+        submitter: Submitter,
+        cursors: Cursors,
+        deadline: Duration,
+    ) -> Self {
         let (paused, written, times) = Default::default();
-        Self { mailbox, submitter, cursors, paused, written, times }
+        Self { mailbox, submitter, cursors, deadline, paused, written, times }
     }
 
     /// Notes that a home region has acknowledged a write of `key` at this time.
@@ -111,20 +118,23 @@ impl Looks {
 
     /// Asks the driver for the store.
     pub(super) fn ask(&self, looking: Looking) {
+        let span = looking.look.span(&self.cursors);
         let mut asking = Asking(Arc::clone(&self.mailbox), Some(looking));
         // A busy driver drops the request, and dropping it posts the result.
-        if self.submitter.inspect(Box::new(move |store| asking.answer(Some(store)))).is_err() {
+        if self.submitter.list(span, Box::new(move |store| asking.answer(Some(store)))).is_err() {
             self.mailbox.announce();
         }
     }
 
-    /// Continues a command with the store, or pauses the command if the store is behind.
+    /// Continues a command with the store, or pauses the command if the store is behind. Returns
+    /// its answer, once it has one.
     pub(super) fn on_store(
         &mut self,
-        looking: Looking,
-        store: Option<&Contents>,
+        mut looking: Looking,
+        listed: Option<&Listed>,
         now: Instant,
     ) -> Option<Plan> {
+        let store = listed.map(|it| &it.contents);
         let lags = matches!(store, Some(Contents::Log(it)) if it.applied.position < looking.needed)
             || matches!(store, Some(Contents::Regions(it)) if self.lacks(&looking.written, it));
         if lags && now + PAUSE < looking.deadline {
@@ -134,11 +144,15 @@ impl Looks {
         if store.is_some() && !lags {
             looking.written.iter().for_each(|(write, _)| self.forget(write));
         }
-        Some(match store.filter(|_| !lags) {
-            Some(_) if now > looking.deadline => Plan::Answer(failed(Failure::Unanswered)),
-            Some(store) => Plan::Answer(looking.look.respond(store, &mut self.cursors)),
-            None => Plan::Answer(failed(Failure::Refused(Refusal::Behind))),
-        })
+        let response = match listed.filter(|_| !lags) {
+            Some(_) if now > looking.deadline => Some(failed(Failure::Unanswered)),
+            Some(listed) => looking.look.respond(listed, &mut self.cursors),
+            None => Some(failed(Failure::Refused(Refusal::Behind))),
+        };
+        if response.is_none() {
+            self.ask(Looking { deadline: now + self.deadline, ..looking });
+        }
+        response.map(Plan::Answer)
     }
 
     pub(super) fn next_due(&self) -> Option<Instant> {

@@ -24,7 +24,7 @@ use super::work::Work;
 use super::{Config, GatewayError};
 use crate::access::is_near;
 use crate::config::ConfigError;
-use crate::hosted::Contents;
+use crate::hosted::Listed;
 use crate::native::{Attempts, Body, Failure, MAX_DATAGRAM, Next};
 use crate::submission::{Announcer, Submitter};
 use crate::tls::Stream;
@@ -97,7 +97,7 @@ pub struct Server<S> {
     /// Connections whose clients have not logged in.
     strangers: BTreeSet<u64>,
     /// Commands that have got the local store, and wait for their turn to read it.
-    stores: VecDeque<(Looking, Option<Contents>)>,
+    stores: VecDeque<(Looking, Option<Listed>)>,
     /// Answers that wait for their lanes, which may run scripts on them, and the time until which
     /// lanes get answers in this round.
     for_lanes: VecDeque<Finished>,

@@ -88,7 +88,12 @@ impl Work {
         Ok(Self {
             scripts: Scripts::default(),
             lanes: Lanes::new(claimant, Arc::new(report)),
-            looks: Looks::new(Arc::clone(&mailbox), submitter.clone(), Cursors::new(first)),
+            looks: Looks::new(
+                Arc::clone(&mailbox),
+                submitter.clone(),
+                Cursors::new(first),
+                config.deadline,
+            ),
             acknowledged: Token::default(),
             arrivals: 0,
             sweep: Sweep::new(config.longest_value, started),

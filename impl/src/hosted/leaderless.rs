@@ -202,6 +202,10 @@ impl Hosted for Leaderless {
             .then(|| Box::new(move |key: &_| policy.homes(key)) as Placement)
     }
 
+    fn lists_by_quorum(&self) -> Option<&Self> {
+        Some(self)
+    }
+
     fn contents(replica: &Replica) -> Contents {
         Contents::Registers(replica.durable.registers.clone())
     }

@@ -9,6 +9,7 @@ mod facts;
 mod guarantee;
 mod home_region;
 mod leaderless;
+mod listed;
 mod locking;
 mod need;
 mod observer;
@@ -20,6 +21,7 @@ mod variants;
 #[cfg(test)]
 mod layout;
 
+use holdfast_models::leaderless::Leaderless;
 use holdfast_models::multi_leader::convergent::{Baseline, Fork, Repetitions, SavedWrite, Told};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
@@ -35,6 +37,7 @@ pub use facts::{
     CellFacts, Contents, Facts, LockFacts, LogFacts, Observation, OrderFacts, RegionFacts,
     RegisterFacts,
 };
+pub use listed::{Listed, Span};
 pub use need::Need;
 pub use printed::Printed;
 pub use variants::{variant, variants};
@@ -153,6 +156,11 @@ pub trait Hosted:
     /// yet, each by its coordinator and number.
     fn undecided(_replica: &Self::Replica) -> Vec<Dot> {
         Vec::new()
+    }
+
+    /// The leaderless policy, if a list of the keys needs a read quorum.
+    fn lists_by_quorum(&self) -> Option<&Leaderless> {
+        None
     }
 
     /// Whether a replica takes part without recovering first, even if its disk has lost data.

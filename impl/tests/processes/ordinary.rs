@@ -1,6 +1,8 @@
 //! Commands and events of ordinary operation, which must neither lose data nor give a wrong answer.
 
 use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::TcpStream;
 
 use holdfast_node::redis::COMMANDS;
 
@@ -105,5 +107,56 @@ fn a_leader_that_is_stopped_first_hands_on_what_it_has_acknowledged() {
         nodes.wait("it has all", |nodes| {
             nodes.state(node).is_some_and(|it| it["last"].as_u64() >= last)
         });
+    }
+}
+
+/// The keys that a complete scan at `node` returns, with `count` of them to a page.
+fn scanned(nodes: &Processes, node: usize, count: usize) -> Vec<String> {
+    let stream = TcpStream::connect(nodes.cluster.members[node].resp().expect("it has one"));
+    let stream = stream.expect("it listens");
+    let lines = BufReader::new(&stream).lines().map(|it| it.expect("it answers"));
+    let mut lines = lines.filter(|it| !it.starts_with('$'));
+    let (mut cursor, mut all) = ("0".to_owned(), Vec::new());
+    loop {
+        write!(&stream, "SCAN {cursor} COUNT {count}\r\n").expect("it reads");
+        assert_eq!(lines.next().as_deref(), Some("*2"));
+        cursor = lines.next().expect("a cursor");
+        let found = lines.next().and_then(|it| it.strip_prefix('*')?.parse().ok());
+        all.extend(lines.by_ref().take(found.expect("a list")));
+        if cursor == "0" {
+            return all;
+        }
+    }
+}
+
+#[test]
+fn a_leaderless_node_lists_the_updates_that_it_has_missed() {
+    for (name, copies) in [("listed", ""), ("listed-in-parts", "n = 2\nw = 1\nr = 2")] {
+        let policies =
+            format!("anti-entropy = \"off\"\n{copies}\n{PATIENT}\n[timers]\ndeadline = \"10s\"");
+        let mut nodes = Processes::started("leaderless", name, &policies);
+        // Together, these keys need several pages.
+        let key = |index: usize| format!("{index:03}{}", "k".repeat(2_000));
+        let set = |nodes: &Processes, all: std::ops::Range<usize>| {
+            all.for_each(|it| assert_eq!(nodes.ask_again(0, &["SET", &key(it), "1"]), "+OK"));
+        };
+        set(&nodes, 0..120);
+        // With two copies of each key, a read needs both.
+        let misses = copies.is_empty();
+        assert!(!misses || nodes.stop(2));
+        set(&nodes, 120..200);
+        (0..100).for_each(|it| assert_eq!(nodes.ask_again(0, &["DEL", &key(it)]), ":1"));
+        if misses {
+            nodes.start(2);
+            nodes.wait("it is ready", |nodes| nodes.readiness(2).0.contains("200"));
+            assert!(nodes.stop(1));
+        }
+        assert_eq!(nodes.ask_again(2, &["DBSIZE"]), ":100", "{name}");
+        for count in [7, 1_000] {
+            assert!(
+                scanned(&nodes, 2, count) == Vec::from_iter((100..200).map(key)),
+                "{name}: {count}"
+            );
+        }
     }
 }

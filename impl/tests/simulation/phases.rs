@@ -310,14 +310,17 @@ fn empty<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet, random: &mu
     let Some(first) = members.iter().next() else { return };
     let mut keys = Vec::new();
     for id in members.iter() {
-        let scanned =
-            insist(world, id, &[words("scan 0 count 10000")], |response| !is_refusal(response));
-        if let Ok([Response::Array(parts)]) = scanned.as_deref()
-            && let [_, Response::Array(found)] = &parts[..]
-        {
-            keys.extend(
-                found.iter().map(shown).filter(|key| !keys.contains(key)).collect::<Vec<_>>(),
-            );
+        let mut cursor = Some("0".to_owned());
+        while let Some(at) = cursor.take() {
+            let scan = [words(&format!("scan {at} count 10000"))];
+            let scanned = insist(world, id, &scan, |response| !is_refusal(response));
+            if let Ok([Response::Array(parts)]) = scanned.as_deref()
+                && let [next, Response::Array(found)] = &parts[..]
+            {
+                let new = found.iter().map(shown).filter(|key| !keys.contains(key));
+                keys.extend(Vec::from_iter(new));
+                cursor = Some(shown(next)).filter(|it| it != "0");
+            }
         }
     }
     // Convergent counters and sets cannot be deleted. They are short.

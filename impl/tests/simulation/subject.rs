@@ -73,11 +73,6 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
         false
     }
 
-    /// Whether each replica with data stores every key.
-    fn copies_everything(&self) -> bool {
-        true
-    }
-
     /// Whether a timeout has made the replica go on without another one.
     fn has_timed_out(_: &Self::Replica) -> bool {
         false
@@ -308,10 +303,6 @@ impl Subject for Leaderless {
 
     fn keeps_unseen_values(&self) -> bool {
         self.keeps_siblings()
-    }
-
-    fn copies_everything(&self) -> bool {
-        self.copies == self.replicas
     }
 
     fn has_timed_out(replica: &Self::Replica) -> bool {

@@ -237,6 +237,10 @@ impl Replicas {
                     self.members[at].answers.insert(client, (request.id, answer));
                     self.request(id, client, request);
                 }
+                Submitted::Listing(_, lister) => {
+                    let contents = SingleLeader::contents(&self.members[at].machine);
+                    lister(holdfast_node::hosted::Listed { contents, last: None });
+                }
                 Submitted::Inspection(inspection) => {
                     inspection(SingleLeader::contents(&self.members[at].machine));
                 }

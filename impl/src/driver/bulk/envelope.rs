@@ -1,8 +1,11 @@
 //! The envelope, which says what the bytes from a peer are, and its encoding.
 
+use holdfast_models::leaderless::Register;
 use holdfast_models::vocabulary::Key;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+
+use crate::hosted::Span;
 
 /// The prefix that identifies the type of a payload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,6 +19,23 @@ pub(crate) enum Envelope {
     /// Asks the receiver of a comparison to repeat its answer.
     Poll(Place),
     Offer(Offer),
+    /// A step of the listing with this id.
+    Listing(u64, Paging),
+}
+
+/// The messages with which a leaderless node lists the keys of its cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Paging {
+    Wanted(Span),
+    Page(Page),
+}
+
+/// The first keys of a span, with their versions and tombstones. Every value is empty.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Page {
+    pub(crate) registers: Vec<(Key, Register)>,
+    /// Its last key, if the sender has further ones.
+    pub(crate) last: Option<Key>,
 }
 
 /// Identifies one piece of a transfer.

@@ -29,6 +29,7 @@ use std::time::Duration;
 use holdfast_models::vocabulary::ReplicaId;
 
 pub(crate) use envelope::Envelope;
+pub(super) use envelope::{Page, Paging};
 pub(super) use whole::in_parts;
 
 use super::Settings;
@@ -248,6 +249,8 @@ impl<P: Divisible> Bulk<P> {
             Envelope::Wanted(place, need) => {
                 sending.entry(peer).or_default().advance(now, |it| it.on_wanted(place, need, link));
             }
+            // The driver has taken those of a protocol that lists keys.
+            Envelope::Listing(..) => return Err(Dropped::Implausible),
             Envelope::Offer(offer) => {
                 let fill = |rest| protocol.with_page(rest, &own());
                 let whole = sending

@@ -1,4 +1,4 @@
-//! `DBSIZE` and `SCAN`: commands that read the local store, which may lag.
+//! `DBSIZE` and `SCAN`: the commands that list keys.
 
 use std::collections::BTreeMap;
 
@@ -10,25 +10,46 @@ use super::deadline::clocks;
 use super::edit::length;
 use super::glob::Glob;
 use super::tag::Type;
-use crate::hosted::Contents;
+use crate::hosted::{Contents, Listed, Span};
 use crate::redis::codec::Response;
 
-/// What a command wants of the local store.
+/// A command that lists the keys of a database.
 #[derive(Clone, Debug)]
 pub(crate) struct Inspection(pub(super) Look, pub(super) Database);
 
 impl Inspection {
-    /// The response, given the local store.
-    pub(crate) fn respond(&self, held: &Contents, cursors: &mut Cursors) -> Response {
-        self.0.respond(held, self.1, cursors)
+    /// The keys that it needs next.
+    pub(crate) fn span(&self, cursors: &Cursors) -> Span {
+        match &self.0 {
+            Look::Count { after, .. } => Span { after: after.clone(), count: MOST_AT_ONCE },
+            Look::Scan(scan) => {
+                Span { after: cursors.places.get(&scan.cursor).cloned(), count: scan.count }
+            }
+        }
+    }
+
+    /// The response, given those keys. `None` if it needs a further span.
+    pub(crate) fn respond(&mut self, listed: &Listed, cursors: &mut Cursors) -> Option<Response> {
+        let (Self(look, database), Listed { contents, last }) = (self, listed);
+        match (look, contents) {
+            (_, Contents::Own) => Some(no_contents()),
+            (Look::Count { .. }, Contents::Log(store)) if *database != Database::FIRST => {
+                Some(Response::Integer(length(database.after(store, None).count())))
+            }
+            (Look::Count { after, counted }, _) => {
+                (*after, *counted) = (last.clone(), *counted + contents.keys());
+                last.is_none().then(|| Response::Integer(length(*counted)))
+            }
+            (Look::Scan(scan), _) => Some(scan.answer(listed, *database, cursors)),
+        }
     }
 }
 
-/// A command that reads the local store.
+/// A command that lists keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Look {
-    /// `DBSIZE`, which counts the keys.
-    Count,
+    /// `DBSIZE`, which counts the keys. It has `counted` those up to the key `after`.
+    Count { after: Option<Key>, counted: usize },
     /// `SCAN`, which returns one page of keys.
     Scan(Scan),
 }
@@ -99,25 +120,6 @@ fn keys_after<'a>(
     )
 }
 
-impl Look {
-    /// The response, given the local store.
-    pub(crate) fn respond(
-        &self,
-        held: &Contents,
-        database: Database,
-        cursors: &mut Cursors,
-    ) -> Response {
-        match (self, held) {
-            (_, Contents::Own) => no_contents(),
-            (Self::Count, Contents::Log(store)) if database != Database::FIRST => {
-                Response::Integer(length(database.after(store, None).count()))
-            }
-            (Self::Count, _) => Response::Integer(length(held.keys())),
-            (Self::Scan(scan), _) => scan.answer(held, database, cursors),
-        }
-    }
-}
-
 impl Scan {
     pub(super) fn of(arguments: &[Vec<u8>]) -> Result<Self, Response> {
         Self::parse(&arguments[1..])
@@ -168,7 +170,8 @@ impl Scan {
         Ok(scan)
     }
 
-    fn answer(&self, held: &Contents, database: Database, cursors: &mut Cursors) -> Response {
+    fn answer(&self, listed: &Listed, database: Database, cursors: &mut Cursors) -> Response {
+        let held = &listed.contents;
         let after = match cursors.places.get(&self.cursor) {
             Some(key) => Some(key.clone()),
             None if self.cursor == 0 => None,
@@ -193,7 +196,7 @@ impl Scan {
                 break;
             }
         }
-        let next = last.filter(|_| keys.next().is_some());
+        let next = last.filter(|_| keys.next().is_some()).or(listed.last.as_ref());
         let next = next.map_or(0, |key| cursors.remember(key.clone()));
         Response::Array(vec![Response::bulk(next.to_string()), Response::Array(found)])
     }
@@ -207,7 +210,7 @@ mod tests {
 
     use super::*;
 
-    fn scan(words: &str, held: &Contents, cursors: &mut Cursors) -> (String, Vec<Response>) {
+    fn scan(words: &str, held: &Listed, cursors: &mut Cursors) -> (String, Vec<Response>) {
         let arguments: Vec<_> = words.split(' ').map(|word| word.as_bytes().to_vec()).collect();
         let scan = Scan::of(&arguments).expect("it is right");
         match scan.answer(held, Database::FIRST, cursors) {
@@ -221,11 +224,11 @@ mod tests {
         }
     }
 
-    fn holding(keys: usize) -> Contents {
+    fn holding(keys: usize) -> Listed {
         holding_after("", keys)
     }
 
-    fn holding_after(prefix: &str, keys: usize) -> Contents {
+    fn holding_after(prefix: &str, keys: usize) -> Listed {
         let mut store = StateMachine::default();
         for key in 0..keys {
             let key = Key::from(format!("{prefix}key{key:03}").as_str());
@@ -234,7 +237,7 @@ mod tests {
             let command = Command::Update { client, request, operation };
             store.apply(&LogEntry { epoch: Epoch(1), command });
         }
-        Contents::Log(store)
+        Listed { contents: Contents::Log(store), last: None }
     }
 
     #[test]

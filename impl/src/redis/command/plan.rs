@@ -196,7 +196,7 @@ fn planned(
         Meaning::Decr => add(-1),
         Meaning::IncrBy => add(integer(&arguments[2])?),
         Meaning::DecrBy => add(negated(&arguments[2])?),
-        Meaning::DbSize => return Ok(look(Look::Count)),
+        Meaning::DbSize => return Ok(look(Look::Count { after: None, counted: 0 })),
         Meaning::Scan => return Scan::of(&arguments).map(Look::Scan).map(look),
         Meaning::Wait => return Wait::of(&arguments).map(Plan::Wait).map(Planned::Plan),
         Meaning::Multi => return Ok(Planned::Multi),

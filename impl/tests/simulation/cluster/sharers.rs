@@ -353,7 +353,7 @@ impl<P: Subject> Simulation<P> {
         let mut kinds = vec![Kind::Get, Kind::Exists, Kind::Set, Kind::Set, Kind::GetDel];
         kinds.extend([Kind::SetIfAbsent, Kind::SetIfPresent, Kind::Watch]);
         kinds.extend([Kind::MGet, Kind::MSet, Kind::HSet].into_iter().filter(|_| P::TRANSACTS));
-        kinds.extend(self.plan.policy.copies_everything().then_some(Kind::Scan));
+        kinds.push(Kind::Scan);
         self.sharers.send(&mut connected, &kinds);
         self.sites[connected.site].poke(connected.link.id);
         self.sharers.clients[client] = Some(connected);
@@ -372,10 +372,11 @@ impl<P: Subject> Simulation<P> {
             return;
         }
         *events += 1;
-        // Leaderless replicas and home regions list only their own keys.
+        // Home regions list their own copies, which they also read.
         let (policy, service) = (self.plan.policy, self.plan.policy.service());
-        let is_ordered = P::TRANSACTS || service.guaranteed_followers > 0;
-        let scans_are_fresh = is_ordered && policy.reference().is_linearizable();
+        let asks_others =
+            P::TRANSACTS || service.guaranteed_followers > 0 || policy.lists_by_quorum().is_some();
+        let scans_are_fresh = asks_others && policy.reference().is_linearizable();
         let may_be_stale = P::READS_ALONE && self.sites[*site].has_forgotten;
         let mut responses = std::mem::take(&mut link.responses).into_iter();
         for ((pair, index), count) in sent.drain(..).zip(counts) {
