@@ -7,6 +7,7 @@ use holdfast_models::vocabulary::{Outcome, Refusal, ReplicaId};
 
 use super::Failure;
 use crate::hosted::Coordination;
+use crate::random::Random;
 
 /// The first timeout after which a request is repeated. It doubles each time.
 const FIRST_PATIENCE: Duration = Duration::from_millis(100);
@@ -203,8 +204,13 @@ impl Attempts {
                 (self.redirections, self.due) = (self.redirections + 1, now);
                 Next::Ask
             }
-            Refusal::NotLeader { .. } | Refusal::Behind | Refusal::ReadAgain | Refusal::Locked => {
+            Refusal::NotLeader { .. } | Refusal::Behind | Refusal::ReadAgain => {
                 self.pause(now);
+                Next::Wait
+            }
+            Refusal::Locked => {
+                self.pause(now);
+                self.scatter(now);
                 Next::Wait
             }
             Refusal::Unavailable
@@ -238,6 +244,14 @@ impl Attempts {
         let doublings = self.asked.min(MOST_DOUBLINGS);
         self.redirections = 0;
         self.due = now + FIRST_PAUSE * (1 << doublings);
+    }
+
+    /// Shortens the pause by up to three quarters. A lock refuses its waiting requests together. If
+    /// they all came back together, only one of them would win after each pause.
+    fn scatter(&mut self, now: Instant) {
+        let seed = self.deadline.saturating_duration_since(now).subsec_nanos();
+        let thousandths = 250 + Random::new(seed.into()).below(751);
+        self.due = now + (self.due - now) * u32::try_from(thousandths).unwrap_or(1_000) / 1_000;
     }
 
     /// Handles the passing of time.

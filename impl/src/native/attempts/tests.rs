@@ -186,3 +186,17 @@ fn timeouts_double_and_get_shorter_again_before_the_deadline() {
     }
     assert_eq!(sent, [0, 100, 300, 700, 1_500, 2_000, 2_250]);
 }
+
+#[test]
+fn requests_that_a_lock_has_refused_together_come_back_apart() {
+    let (_, now) = attempts(true);
+    let due = |begun_earlier: u64| {
+        let deadline = now + SECOND - Duration::from_millis(begun_earlier);
+        let mut asked = Attempts::new(true, Coordination::Leader, ZERO, now, deadline);
+        (0..MOST_DOUBLINGS).for_each(|_| asked.on_asked(Way::Within, now));
+        assert_eq!(asked.on_answer(ZERO, Outcome::Refused(Refusal::Locked), now), Next::Wait);
+        (asked.due() - now).as_millis()
+    };
+    let all = std::collections::BTreeSet::from_iter((0..24).map(due));
+    assert!(all.len() > 16 && all.iter().all(|it| (40..=160).contains(it)), "{all:?}");
+}
