@@ -1,8 +1,11 @@
-//! Lists the keys of a leaderless cluster, a page at a time, for `SCAN` and `DBSIZE`.
+//! Lists the keys of a cluster for `SCAN` and `DBSIZE`, where a read asks other replicas.
 //!
-//! One replica may lack an acknowledged write. So a node merges its own page with those of so many
-//! peers that they include a read quorum of every key. The protocol's own rule decides which
-//! version wins. A listing changes no state, so the state machine takes no part in it.
+//! One leaderless replica may lack an acknowledged write. So a node merges its own page with those
+//! of so many peers that they include a read quorum of every key. The protocol's own rule decides
+//! which version wins. A home region instead asks the others how many entries they have made, and
+//! waits until it has applied these.
+//!
+//! A listing changes no state, so the state machine takes no part in it.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,7 +16,7 @@ use holdfast_models::vocabulary::{Key, Map, ReplicaId, ReplicaSet};
 use super::Driver;
 use super::bulk::{Envelope, Page, Paging};
 use crate::disk::Disk;
-use crate::hosted::{Contents, Hosted, Listed, Span};
+use crate::hosted::{Contents, Hosted, Listed, Sources, Span};
 use crate::moment::Moment;
 use crate::submission::Lister;
 use crate::wire::{Dropped, Way};
@@ -27,7 +30,7 @@ const PATIENCE: u32 = 3;
 /// About the encoded length of a version.
 const VERSION_BYTES: usize = 24;
 
-/// The listings that wait for the pages of peers, by their ids.
+/// The listings that wait for peers, by their ids.
 #[derive(Default)]
 pub(super) struct Listings {
     open: BTreeMap<u64, Open>,
@@ -40,6 +43,8 @@ struct Open {
     merged: Map<Key, Register>,
     /// The lowest end of a page so far. Beyond it, not every answering replica has told its keys.
     last: Option<Key>,
+    /// The number of entries that each answering region has made.
+    made: BTreeMap<ReplicaId, u64>,
     unanswered: ReplicaSet,
     /// When the peers are asked next, and how long they then get.
     next: (Moment, Duration),
@@ -53,8 +58,7 @@ impl Listings {
 }
 
 impl Open {
-    fn add(&mut self, policy: &Leaderless, from: ReplicaId, page: Page) {
-        self.unanswered = self.unanswered.without(from);
+    fn add(&mut self, policy: &Leaderless, page: Page) {
         for (key, heard) in page.registers {
             let held = self.merged.get(&key).cloned().unwrap_or_default();
             self.merged.insert(key, policy.merge(&held, &heard));
@@ -62,12 +66,21 @@ impl Open {
         self.last = self.last.take().into_iter().chain(page.last).min();
     }
 
-    /// Whether every key has a read quorum, even if all silent replicas store it.
-    fn is_complete(&self, policy: &Leaderless) -> bool {
-        self.unanswered.len() <= usize::from(policy.copies - policy.read_quorum)
+    fn is_complete(&self, sources: &Sources) -> bool {
+        match sources {
+            // Every key has a read quorum, even if all silent replicas store it.
+            Sources::Quorum(policy) => {
+                let quorum = self.span.read_quorum.unwrap_or(policy.read_quorum);
+                self.unanswered.len() <= usize::from(policy.copies.saturating_sub(quorum))
+            }
+            Sources::Homes { regions, applied } => regions.iter().all(|id| {
+                !self.unanswered.contains(id)
+                    && applied.get(&id).unwrap_or(&0) >= self.made.get(&id).unwrap_or(&0)
+            }),
+        }
     }
 
-    fn finish(self) {
+    fn finish_quorum(self) {
         let Self { lister, merged, last, .. } = self;
         let known = merged.iter().take_while(|(key, _)| last.as_ref().is_none_or(|it| *key <= it));
         let registers = known.map(|(key, register)| (key.clone(), register.clone())).collect();
@@ -95,33 +108,48 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Gives `lister` a store that has the first keys of `span`, and is as fresh as a read. Drops
     /// it if this replica cannot serve, or too few peers answer in time.
     pub(crate) fn list(&mut self, span: Span, lister: Lister, now: Moment) {
-        let Some(&policy) = self.protocol.lists_by_quorum() else {
-            return self.inspect(Box::new(|contents| lister(Listed { contents, last: None })));
-        };
-        let Some(own) = self.own_page(&span) else { return };
+        if !self.protocol.lists_with_peers() {
+            return self.list_own_store(lister);
+        }
+        let Some(own) = self.own_part(&span) else { return };
         let timers = &self.settings.timers;
-        let mut open = Open {
+        let open = Open {
             span,
             lister,
             merged: Map::default(),
             last: None,
-            unanswered: ReplicaSet::first(policy.replicas),
+            made: BTreeMap::new(),
+            unanswered: ReplicaSet::first(self.protocol.replicas()),
             next: (now, timers.heartbeat + self.peers.wire.slowest_round_trip() * 2),
             until: now + timers.deadline * PATIENCE,
         };
-        open.add(&policy, self.settings.me, own);
-        if open.is_complete(&policy) {
-            return open.finish();
-        }
         self.listings.begun += 1;
         // The seed differs in each boot, so no answer to an earlier boot matches.
-        self.listings.open.insert(self.settings.seed.wrapping_add(self.listings.begun), open);
-        self.ask_for_pages(now);
+        let id = self.settings.seed.wrapping_add(self.listings.begun);
+        self.listings.open.insert(id, open);
+        self.on_listing(self.settings.me, id, own, now);
+        self.continue_listings(now);
     }
 
-    /// Asks the peers that have not answered, with pauses that double.
-    pub(super) fn ask_for_pages(&mut self, now: Moment) {
+    fn list_own_store(&mut self, lister: Lister) {
+        self.inspect(Box::new(|contents| lister(Listed { contents, last: None })));
+    }
+
+    /// Ends the listings that are complete. The others ask the peers that have not answered, with
+    /// pauses that double.
+    pub(super) fn continue_listings(&mut self, now: Moment) {
         self.listings.open.retain(|_, it| now < it.until);
+        if self.listings.open.is_empty() {
+            return;
+        }
+        let Some(sources) = self.machine.sources() else { return };
+        let complete = self.listings.open.extract_if(.., |_, it| it.is_complete(&sources));
+        for (_, open) in Vec::from_iter(complete) {
+            match sources {
+                Sources::Quorum(_) => open.finish_quorum(),
+                Sources::Homes { .. } => self.list_own_store(open.lister),
+            }
+        }
         for (id, open) in self.listings.open.iter_mut().filter(|(_, it)| it.next.0 <= now) {
             open.next = (now + open.next.1, open.next.1 * 2);
             let question = Envelope::Listing(*id, Paging::Wanted(open.span.clone())).wrap(&[]);
@@ -132,32 +160,40 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     pub(super) fn on_listing(&mut self, from: ReplicaId, id: u64, paging: Paging, now: Moment) {
-        let Some(&policy) = self.protocol.lists_by_quorum() else { return };
-        match paging {
+        let open = self.listings.open.get_mut(&id).filter(|it| it.unanswered.contains(from));
+        match (paging, open, self.machine.sources()) {
             // The peer asks again.
-            Paging::Wanted(_) if self.peers.wire.is_congested(from) => {}
-            Paging::Wanted(span) => {
-                let Some(page) = self.own_page(&span) else { return };
-                let answer = Envelope::Listing(id, Paging::Page(page)).wrap(&[]);
+            (Paging::Wanted(_), ..) if self.peers.wire.is_congested(from) => {}
+            (Paging::Wanted(span), ..) => {
+                let Some(own) = self.own_part(&span) else { return };
+                let answer = Envelope::Listing(id, own).wrap(&[]);
                 self.peers.wire.queue(from, answer, Way::Usual, now);
             }
-            Paging::Page(page) => {
-                let open = self.listings.open.get_mut(&id);
-                let Some(open) = open.filter(|it| it.unanswered.contains(from)) else { return };
+            (Paging::Page(page), Some(open), Some(Sources::Quorum(policy))) => {
                 if page.last.is_some() && page.last <= open.span.after {
                     // A count would never get past such a page.
                     return self.peers.wire.reject(Dropped::Implausible);
                 }
-                open.add(&policy, from, page);
-                if open.is_complete(&policy) {
-                    self.listings.open.remove(&id).into_iter().for_each(Open::finish);
-                }
+                open.unanswered = open.unanswered.without(from);
+                open.add(&policy, page);
             }
+            (Paging::Entries(made), Some(open), Some(Sources::Homes { .. })) => {
+                open.unanswered = open.unanswered.without(from);
+                open.made.insert(from, made);
+            }
+            // Ignored: the answer is late, or a repetition.
+            (Paging::Page(_) | Paging::Entries(_), ..) => {}
         }
     }
 
-    fn own_page(&self, span: &Span) -> Option<Page> {
-        let Contents::Registers(registers) = self.shown()? else { return None };
-        Some(page(&registers, span))
+    /// What this replica contributes to a listing, if it can serve.
+    fn own_part(&self, span: &Span) -> Option<Paging> {
+        match (self.shown()?, self.machine.sources()?) {
+            (Contents::Registers(registers), _) => Some(Paging::Page(page(&registers, span))),
+            (_, Sources::Homes { applied, .. }) => {
+                Some(Paging::Entries(applied.get(&self.settings.me).copied().unwrap_or(0)))
+            }
+            (_, Sources::Quorum(_)) => None,
+        }
     }
 }

@@ -17,7 +17,7 @@ use holdfast_models::vocabulary::{
 use super::Driver;
 use super::recovery::Recovering;
 use crate::disk::Disk;
-use crate::hosted::{Backlog, Contents, Hosted, Observation, Pace, Placement};
+use crate::hosted::{Backlog, Contents, Hosted, Observation, Pace, Placement, Sources};
 use crate::trace::Tracer;
 
 pub(super) struct Machine<P: Hosted> {
@@ -101,6 +101,10 @@ impl<P: Hosted> Machine<P> {
 
     pub(super) fn undecided(&self) -> Vec<Dot> {
         P::undecided(&self.replica)
+    }
+
+    pub(super) fn sources(&self) -> Option<Sources> {
+        self.protocol.sources(&self.replica)
     }
 
     pub(super) fn contents(&self) -> Contents {

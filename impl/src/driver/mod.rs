@@ -167,7 +167,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn deliver(&mut self, (from, bytes): Delivery, now: Moment) {
-        if self.protocol.lists_by_quorum().is_some()
+        if self.protocol.lists_with_peers()
             && let Ok((Envelope::Listing(id, paging), _)) = Envelope::open(&bytes)
         {
             return self.on_listing(from, id, paging, now);
@@ -218,7 +218,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 self.step(Input::Timeout(timer), now);
             }
         }
-        self.ask_for_pages(now);
+        self.continue_listings(now);
         self.clients.forget(now);
     }
 

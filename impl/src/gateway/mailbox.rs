@@ -53,6 +53,8 @@ pub(super) struct Looking {
     pub(super) needed: LogPosition,
     /// The writes that the store must have, if there are home regions.
     pub(super) written: Written,
+    /// The connection's own read quorum, if it has one.
+    pub(super) read_quorum: Option<u8>,
     pub(super) deadline: Instant,
 }
 

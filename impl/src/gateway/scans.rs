@@ -118,7 +118,7 @@ impl Looks {
 
     /// Asks the driver for the store.
     pub(super) fn ask(&self, looking: Looking) {
-        let span = looking.look.span(&self.cursors);
+        let span = looking.look.span(&self.cursors, looking.read_quorum);
         let mut asking = Asking(Arc::clone(&self.mailbox), Some(looking));
         // A busy driver drops the request, and dropping it posts the result.
         if self.submitter.list(span, Box::new(move |store| asking.answer(Some(store)))).is_err() {

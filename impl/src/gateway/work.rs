@@ -243,7 +243,7 @@ impl Work {
                     connection.pipeline.respond(place, response, ending);
                 }
                 Start::Look(place, look) => {
-                    let Session { id, seen, .. } = connection.session;
+                    let Session { id, seen, quorums: (_, read_quorum), .. } = connection.session;
                     let (needed, deadline) =
                         (seen.max(self.acknowledged).0, now + self.config.deadline);
                     let written = self.looks.written();
@@ -253,6 +253,7 @@ impl Work {
                         look,
                         needed,
                         written,
+                        read_quorum,
                         deadline,
                     });
                 }

@@ -3,7 +3,8 @@
 
 use holdfast_models::multi_leader::convergent::Fork;
 use holdfast_models::multi_leader::home_region::{
-    Change, Durable, Entry, HomeRegion, Message, ReadRule, Record, Replica, Stamp, Timer, Told,
+    Change, Disaster, Durable, Entry, HomeRegion, Message, ReadRule, Record, Replica, Stamp, Timer,
+    Told,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{
@@ -12,7 +13,7 @@ use holdfast_models::vocabulary::{
 
 use super::{
     Backlog, Carried, Contents, Coordination, Facts, Hosted, Need, Observation, Placement,
-    RegionFacts, Service,
+    RegionFacts, Service, Sources,
 };
 use crate::bounds::CLIENTS_OF_A_REPLICA;
 use crate::config::{Patience, Timers};
@@ -184,6 +185,20 @@ impl Hosted for HomeRegion {
 
     fn reads_may_lag(&self) -> bool {
         self.read != ReadRule::Home
+    }
+
+    fn lists_with_peers(&self) -> bool {
+        self.read == ReadRule::Home
+    }
+
+    /// Where others take over the keys of a silent region, a list does without that region.
+    fn sources(&self, replica: &Replica) -> Option<Sources> {
+        let counts =
+            |id: &ReplicaId| self.disaster == Disaster::Wait || !replica.suspected.contains(*id);
+        self.lists_with_peers().then(|| Sources::Homes {
+            regions: ReplicaSet::first(self.replicas).iter().filter(counts).collect(),
+            applied: replica.durable.applied.clone(),
+        })
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {

@@ -9,6 +9,7 @@ use holdfast_models::vocabulary::{Refusal, ReplicaId, Request, Version};
 use super::observer::Observer;
 use super::{
     Contents, Coordination, Facts, Hosted, Need, Observation, Placement, RegisterFacts, Service,
+    Sources,
 };
 use crate::config::{Patience, Timers};
 
@@ -202,8 +203,12 @@ impl Hosted for Leaderless {
             .then(|| Box::new(move |key: &_| policy.homes(key)) as Placement)
     }
 
-    fn lists_by_quorum(&self) -> Option<&Self> {
-        Some(self)
+    fn lists_with_peers(&self) -> bool {
+        true
+    }
+
+    fn sources(&self, _: &Replica) -> Option<Sources> {
+        Some(Sources::Quorum(*self))
     }
 
     fn contents(replica: &Replica) -> Contents {

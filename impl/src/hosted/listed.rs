@@ -1,6 +1,9 @@
 //! Describes a page of keys, as `SCAN` and `DBSIZE` ask for it and get it.
 
-use holdfast_models::vocabulary::Key;
+use std::collections::BTreeMap;
+
+use holdfast_models::leaderless::Leaderless;
+use holdfast_models::vocabulary::{Key, ReplicaId, ReplicaSet};
 use serde::{Deserialize, Serialize};
 
 use super::facts::Contents;
@@ -12,6 +15,23 @@ pub struct Span {
     pub after: Option<Key>,
     /// How many of them are wanted.
     pub count: usize,
+    /// The read quorum of the connection, unless that is the configured one.
+    #[serde(skip)]
+    pub read_quorum: Option<u8>,
+}
+
+/// The peers that a listing has to ask, so that it is as fresh as a read.
+#[derive(Clone, Debug)]
+pub enum Sources {
+    /// A read quorum of every key, under this policy.
+    Quorum(Leaderless),
+    /// The home regions, of which the replica has to apply every entry.
+    Homes {
+        /// The regions that may be the home of a key.
+        regions: ReplicaSet,
+        /// The number of entries of each region that the replica has applied.
+        applied: BTreeMap<ReplicaId, u64>,
+    },
 }
 
 /// The answer to a listing.

@@ -21,7 +21,6 @@ mod variants;
 #[cfg(test)]
 mod layout;
 
-use holdfast_models::leaderless::Leaderless;
 use holdfast_models::multi_leader::convergent::{Baseline, Fork, Repetitions, SavedWrite, Told};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
@@ -37,7 +36,7 @@ pub use facts::{
     CellFacts, Contents, Facts, LockFacts, LogFacts, Observation, OrderFacts, RegionFacts,
     RegisterFacts,
 };
-pub use listed::{Listed, Span};
+pub use listed::{Listed, Sources, Span};
 pub use need::Need;
 pub use printed::Printed;
 pub use variants::{variant, variants};
@@ -158,8 +157,13 @@ pub trait Hosted:
         Vec::new()
     }
 
-    /// The leaderless policy, if a list of the keys needs a read quorum.
-    fn lists_by_quorum(&self) -> Option<&Leaderless> {
+    /// Whether a list of the keys needs [`Self::sources`].
+    fn lists_with_peers(&self) -> bool {
+        false
+    }
+
+    /// The peers that a list of the keys needs.
+    fn sources(&self, _replica: &Self::Replica) -> Option<Sources> {
         None
     }
 

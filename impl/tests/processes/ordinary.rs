@@ -160,3 +160,29 @@ fn a_leaderless_node_lists_the_updates_that_it_has_missed() {
         }
     }
 }
+
+#[test]
+fn a_listing_uses_the_read_quorum_of_its_connection() {
+    let policies = format!("w = 2\nr = 1\nanti-entropy = \"off\"\n{PATIENT}");
+    let mut nodes = Processes::started("leaderless", "listed-by-own-quorum", &policies);
+    (0..3).for_each(|node| assert_eq!(nodes.ask_again(node, &["DBSIZE"]), ":0"));
+    assert!(nodes.stop(2));
+    assert_eq!(nodes.ask_again(0, &["SET", "missed", "1"]), "+OK");
+    nodes.start(2);
+    assert_eq!(nodes.ask_again(2, &["DBSIZE"]), ":0", "its own copy is a quorum");
+    let mut wire = connect(&nodes, 2);
+    assert_eq!([wire.ask("QUORUM 2 2"), wire.ask("DBSIZE")], ["+OK", ":1"]);
+}
+
+#[test]
+fn a_region_that_reads_at_the_homes_lists_no_keys_without_them() {
+    let policies = "read = \"home\"\n[timers]\ndeadline = \"500ms\"";
+    let mut nodes = Processes::started("multi-leader/home-region", "listed-by-homes", policies);
+    for count in 1..=30 {
+        assert_eq!(nodes.ask_again(0, &["SET", &format!("key-{count}"), "1"]), "+OK");
+        assert_eq!(nodes.ask_again(1, &["DBSIZE"]), format!(":{count}"));
+    }
+    assert!(nodes.stop(2));
+    let answer = nodes.ask(1, &["DBSIZE"]).expect("the node runs");
+    assert!(answer.starts_with("-BEHIND"), "{answer}");
+}

@@ -23,11 +23,12 @@ pub(crate) enum Envelope {
     Listing(u64, Paging),
 }
 
-/// The messages with which a leaderless node lists the keys of its cluster.
+/// The messages with which a node lists the keys of its cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Paging {
     Wanted(Span),
     Page(Page),
+    Entries(u64),
 }
 
 /// The first keys of a span, with their versions and tombstones. Every value is empty.

@@ -19,13 +19,12 @@ pub(crate) struct Inspection(pub(super) Look, pub(super) Database);
 
 impl Inspection {
     /// The keys that it needs next.
-    pub(crate) fn span(&self, cursors: &Cursors) -> Span {
-        match &self.0 {
-            Look::Count { after, .. } => Span { after: after.clone(), count: MOST_AT_ONCE },
-            Look::Scan(scan) => {
-                Span { after: cursors.places.get(&scan.cursor).cloned(), count: scan.count }
-            }
-        }
+    pub(crate) fn span(&self, cursors: &Cursors, read_quorum: Option<u8>) -> Span {
+        let (after, count) = match &self.0 {
+            Look::Count { after, .. } => (after.as_ref(), MOST_AT_ONCE),
+            Look::Scan(scan) => (cursors.places.get(&scan.cursor), scan.count),
+        };
+        Span { after: after.cloned(), count, read_quorum }
     }
 
     /// The response, given those keys. `None` if it needs a further span.

@@ -26,7 +26,7 @@ pub(crate) struct Session {
     /// The causal contexts of the values that the client has read.
     pub shown: Shown,
     /// The write and read quorum of its requests, if they are not the configured ones.
-    pub(super) quorums: (Option<u8>, Option<u8>),
+    pub(crate) quorums: (Option<u8>, Option<u8>),
     pub(crate) database: Database,
     pub(super) name: Vec<u8>,
     pub(super) library: Vec<u8>,

@@ -375,7 +375,7 @@ impl<P: Subject> Simulation<P> {
         // Home regions list their own copies, which they also read.
         let (policy, service) = (self.plan.policy, self.plan.policy.service());
         let asks_others =
-            P::TRANSACTS || service.guaranteed_followers > 0 || policy.lists_by_quorum().is_some();
+            P::TRANSACTS || service.guaranteed_followers > 0 || policy.lists_with_peers();
         let scans_are_fresh = asks_others && policy.reference().is_linearizable();
         let may_be_stale = P::READS_ALONE && self.sites[*site].has_forgotten;
         let mut responses = std::mem::take(&mut link.responses).into_iter();
