@@ -19,13 +19,14 @@ use holdfast_models::vocabulary::{Author, ClientId, Key, ReplicaId, ReplicaSet, 
 use serde::Serialize;
 
 pub use crate::config::Addresses;
-use crate::hosted::{Contents, Facts, Listed, LogFacts, Observation, Placement, Span};
+use crate::hosted::{Contents, Facts, Found, Listed, LogFacts, Observation, Placement, Span};
 
 /// The maximum number of replies from other replicas that wait for the driver.
 const MOST_FORWARDED: usize = 10_000;
 
-/// A callback for the answer to one request.
-pub type Answer = Box<dyn FnOnce(Reply) + Send>;
+/// A callback for the answer to one request. For a read, it may also get the version that the
+/// replica's own copy had from the request to the reply.
+pub type Answer = Box<dyn FnOnce(Reply, Option<Found>) + Send>;
 
 /// A callback for a copy of the local store. Copying takes constant time. It is dropped while a
 /// restarted replica catches up.

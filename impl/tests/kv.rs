@@ -103,7 +103,7 @@ fn terms(arguments: &str) -> Terms {
     let asked = submitted.recv_timeout(Duration::from_secs(60)).expect("it asks");
     let Submitted::Request(Submission { request, answer, .. }) = asked else { panic!("it looks") };
     let (outcome, token) = (Outcome::Done, request.token);
-    answer(Reply { request: request.id, outcome, token, context: None });
+    answer(Reply { request: request.id, outcome, token, context: None }, None);
     assert_eq!(kv.join().expect("it ends"), said(0, "", ""));
     request.terms
 }

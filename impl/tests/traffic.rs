@@ -99,7 +99,7 @@ impl Cluster {
         let (id, token, terms) = (RequestId(self.requests), Token::default(), Terms::default());
         let request = Request { id, token, operation, terms };
         let answers = Arc::clone(&self.answers);
-        let answer = Box::new(move |reply: Reply| {
+        let answer = Box::new(move |reply: Reply, _| {
             assert!(!matches!(reply.outcome, Outcome::Refused(_) | Outcome::Indeterminate));
             answers.lock().expect("there is one thread").push(client);
         });

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use holdfast_models::vocabulary::{ClientId, Outcome, Reply, RequestId};
+use holdfast_models::vocabulary::{ClientId, Key, Outcome, Reply, RequestId};
 
 use super::Work;
+use crate::hosted::Found;
 use crate::moment::Moment;
 use crate::submission::Answer;
 
@@ -35,13 +36,15 @@ struct Client {
     request: RequestId,
     /// The callback for the reply, or `None` once the request is answered.
     answer: Option<Answer>,
+    /// The key of a read, with the version that the replica had before it.
+    read: Option<(Key, Found)>,
     since: Moment,
 }
 
 /// The place where the client of a reply waits.
 enum Whereabouts {
     /// The client waits at this node.
-    Here(Answer),
+    Here(Answer, Option<(Key, Found)>),
     /// The client was already answered here, or has sent a later request.
     Nowhere,
     /// The client may be waiting at another node.
@@ -56,23 +59,32 @@ impl Clients {
         client: ClientId,
         request: RequestId,
         answer: Answer,
+        read: Option<(Key, Found)>,
         since: Moment,
     ) {
         let is_outdated = |known: &Client| known.answer.is_some() && known.request > request;
         if !self.clients.get(&client).is_some_and(is_outdated) {
-            let answer = Some(answer);
-            let before = self.clients.insert(client, Client { request, answer, since });
+            // A repetition may get the reply to the first copy, which has read earlier.
+            let is_repeated = self.clients.get(&client).is_some_and(|it| it.request >= request);
+            let (answer, read) = (Some(answer), read.filter(|_| !is_repeated));
+            let before = self.clients.insert(client, Client { request, answer, read, since });
             self.count += usize::from(before.is_none_or(|before| before.answer.is_none()));
         }
     }
 
     /// Delivers the replies of this replica.
-    pub(super) fn answer_all(&mut self, replies: Vec<(ClientId, Reply)>, work: &mut Work) {
+    pub(super) fn answer_all(
+        &mut self,
+        replies: Vec<(ClientId, Reply)>,
+        own_version: impl Fn(&Key) -> Option<Found>,
+        work: &mut Work,
+    ) {
         for (client, reply) in replies {
             match self.take(client, &reply) {
-                Whereabouts::Here(answer) => {
+                Whereabouts::Here(answer, read) => {
                     work.answers += 1;
-                    answer(reply);
+                    let unchanged = read.filter(|(key, before)| own_version(key) == Some(*before));
+                    answer(reply, unchanged.map(|(_, version)| version));
                 }
                 Whereabouts::Elsewhere if self.strays.len() < MOST_STRAYS => {
                     self.strays.push((client, reply));
@@ -85,9 +97,9 @@ impl Clients {
 
     /// Delivers the reply of another replica, if its client waits here.
     pub(super) fn answer_forwarded(&mut self, client: ClientId, reply: Reply, work: &mut Work) {
-        if let Whereabouts::Here(answer) = self.take(client, &reply) {
+        if let Whereabouts::Here(answer, _) = self.take(client, &reply) {
             work.answers += 1;
-            answer(reply);
+            answer(reply, None);
         }
     }
 
@@ -105,12 +117,13 @@ impl Clients {
             return Whereabouts::Nowhere;
         }
         let Some(answer) = known.answer.take() else { return Whereabouts::Nowhere };
+        let read = known.read.take();
         self.count -= 1;
         if matches!(reply.outcome, Outcome::Refused(_)) {
             // The client may retry at another replica.
             self.clients.remove(&client);
         }
-        Whereabouts::Here(answer)
+        Whereabouts::Here(answer, read)
     }
 
     /// Whether `request` is a repetition of one that waits.
@@ -141,12 +154,12 @@ mod tests {
     const CLIENT: ClientId = ClientId(7);
 
     fn asked(waiting: &mut Clients, request: u64) {
-        waiting.add(CLIENT, RequestId(request), Box::new(|_| ()), Moment(0));
+        waiting.add(CLIENT, RequestId(request), Box::new(|_, _| ()), None, Moment(0));
     }
 
     fn replied(waiting: &mut Clients, request: u64, outcome: Outcome) -> &'static str {
         match waiting.take(CLIENT, &Reply::new(RequestId(request), outcome)) {
-            Whereabouts::Here(_) => "here",
+            Whereabouts::Here(..) => "here",
             Whereabouts::Nowhere => "nowhere",
             Whereabouts::Elsewhere => "elsewhere",
         }

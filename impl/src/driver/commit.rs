@@ -148,7 +148,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             replies.iter().for_each(|(client, reply)| tracer.replied(*client, reply));
         }
         if !replies.is_empty() {
-            self.clients.answer_all(replies, &mut self.work);
+            self.clients.answer_all(replies, |key| self.machine.own_version(key), &mut self.work);
         }
     }
 

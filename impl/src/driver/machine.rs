@@ -11,13 +11,13 @@ use std::cell::RefCell;
 use holdfast_models::multi_leader::convergent::{Repetitions, SavedWrite, Told};
 use holdfast_models::protocol::{Effects, Input, Readings};
 use holdfast_models::vocabulary::{
-    Author, ClientId, Dot, ReplicaId, ReplicaSet, RequestId, Timestamp,
+    Author, ClientId, Dot, Key, ReplicaId, ReplicaSet, RequestId, Timestamp,
 };
 
 use super::Driver;
 use super::recovery::Recovering;
 use crate::disk::Disk;
-use crate::hosted::{Backlog, Contents, Hosted, Observation, Pace, Placement, Sources};
+use crate::hosted::{Backlog, Contents, Found, Hosted, Observation, Pace, Placement, Sources};
 use crate::trace::Tracer;
 
 pub(super) struct Machine<P: Hosted> {
@@ -101,6 +101,10 @@ impl<P: Hosted> Machine<P> {
 
     pub(super) fn undecided(&self) -> Vec<Dot> {
         P::undecided(&self.replica)
+    }
+
+    pub(super) fn own_version(&self, key: &Key) -> Option<Found> {
+        self.protocol.own_version(self.me, &self.replica, key)
     }
 
     pub(super) fn sources(&self) -> Option<Sources> {

@@ -110,7 +110,7 @@ fn run(mistake: Bug) -> Result<Joined, Disagreement> {
                 Submission {
                     client: ClientId(client),
                     request,
-                    answer: Box::new(|_| ()),
+                    answer: Box::new(|_, _| ()),
                     after: None,
                 },
                 now,

@@ -6,7 +6,7 @@ use holdfast_models::vocabulary::{ClientId, Outcome, Refusal, Reply, Request};
 use super::Driver;
 use super::throttle::trailing;
 use crate::disk::Disk;
-use crate::hosted::{Coordination, Hosted};
+use crate::hosted::{Coordination, Hosted, Versioning};
 use crate::moment::Moment;
 use crate::submission::Submission;
 
@@ -31,19 +31,19 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     fn pass(&mut self, Submission { client, request, answer, .. }: Submission, now: Moment) {
-        self.clients.add(client, request.id, answer, now);
+        let is_versioned = self.protocol.versioning() == Some(Versioning::OwnCopy);
+        let key =
+            request.operation.key().filter(|_| is_versioned && !request.operation.is_update());
+        let read = key.and_then(|key| Some((key.clone(), self.machine.own_version(key)?)));
+        self.clients.add(client, request.id, answer, read, now);
         self.step(Input::Request { from: client, request }, now);
     }
 
     fn refuse(&mut self, Submission { request, answer, .. }: Submission, refusal: Refusal) {
         self.work.answers += 1;
         let Request { id, token, terms, .. } = request;
-        answer(Reply {
-            request: id,
-            outcome: Outcome::Refused(refusal),
-            token,
-            context: terms.context,
-        });
+        let outcome = Outcome::Refused(refusal);
+        answer(Reply { request: id, outcome, token, context: terms.context }, None);
     }
 
     /// Passes on the held requests whose turn has come.

@@ -58,7 +58,12 @@ fn write(client: u64, length: usize, answer: impl FnOnce(Reply) + Send + 'static
     let operation = Operation::Write { key, value: Value::from("v".repeat(length).as_str()) };
     let (token, terms) = (Token::default(), Terms::default());
     let request = Request { id: RequestId(1), token, operation, terms };
-    Submission { client: ClientId(client), request, answer: Box::new(answer), after: None }
+    Submission {
+        client: ClientId(client),
+        request,
+        answer: Box::new(|reply, _| answer(reply)),
+        after: None,
+    }
 }
 
 /// The callback for the first answer submits the second request, and then asks the node to stop.
@@ -90,7 +95,7 @@ fn a_full_store_accepts_deletions_only() {
     let mut ask = |client, operation: &Operation| {
         let tell = tell.clone();
         let answer =
-            Box::new(move |reply: Reply| tell.send(reply.outcome).expect("the test waits"));
+            Box::new(move |reply: Reply, _| tell.send(reply.outcome).expect("the test waits"));
         let submission = Submission { answer, ..write(client, 0, drop) };
         let request = Request { operation: operation.clone(), ..submission.request };
         let now = Clock::new().now();

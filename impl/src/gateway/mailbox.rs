@@ -7,14 +7,14 @@ use std::time::Instant;
 use holdfast_models::vocabulary::{ClientId, Key, LogPosition, Map, ReplicaId, Reply};
 
 use super::pipeline::Place;
-use crate::hosted::Listed;
+use crate::hosted::{Found, Listed};
 use crate::redis::command::{Inspection, Ran};
 use crate::submission::{Announcer, Submitter};
 
 /// A message from the driver's thread to the gateway's.
 pub(super) enum Letter {
     /// The answer to an operation of a connection.
-    Answer(ClientId, Reply),
+    Answer(ClientId, Reply, Option<Found>),
     /// The answer to an operation of a native client at this address, and whether that was an
     /// update.
     Native(SocketAddr, ClientId, Reply, bool),

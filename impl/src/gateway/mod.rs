@@ -45,7 +45,7 @@ use mio::Waker;
 use crate::access::Guard;
 use crate::bounds::MAX_VALUE;
 use crate::config::{Users, deadline};
-use crate::hosted::{Need, Service, UpdateOrder};
+use crate::hosted::{Need, Service, UpdateOrder, Versioning};
 use crate::redis::codec::Limits;
 use crate::redis::command::Expiry;
 use crate::redis::lua::STACK;
@@ -72,6 +72,8 @@ pub struct Config {
     pub lacks: &'static [Need],
     /// How the pipelined updates of a connection keep their order.
     pub update_order: UpdateOrder,
+    /// What shows the version that a read has found, where reads have no common order.
+    pub versioning: Option<Versioning>,
     /// Whether keys can have deadlines.
     pub expiry: Expiry,
     /// The longest value that clients may write.
@@ -117,6 +119,7 @@ impl Config {
             transacts: false,
             lacks: &[],
             update_order: UpdateOrder::default(),
+            versioning: None,
             expiry: Expiry::NoLog,
             longest_value: MAX_VALUE,
             users: None,

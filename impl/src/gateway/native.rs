@@ -250,7 +250,7 @@ impl Native {
         let (id, is_update) = (request.id, request.operation.is_update());
         let mailbox = Arc::clone(&self.mailbox);
         let answer =
-            Box::new(move |reply| mailbox.put(Letter::Native(from, client, reply, is_update)));
+            Box::new(move |reply, _| mailbox.put(Letter::Native(from, client, reply, is_update)));
         if self.submitter.submit(Submission { client, request, after, answer }).is_err() {
             let busy = Body::Busy { from: self.me, client, request: id };
             self.send(from, gateway_of(client), &busy);

@@ -22,7 +22,7 @@ use std::time::Instant;
 
 use holdfast_models::vocabulary::{Context, Key, LogPosition, Operation};
 
-use crate::hosted::UpdateOrder;
+use crate::hosted::{Found, UpdateOrder};
 use crate::redis::codec::{Arguments, Response};
 use crate::redis::command::{
     Answered, Ending, Footprint, Inspection, Local, Manner, Plan, Room, Step, Task, Transaction,
@@ -31,7 +31,7 @@ use crate::redis::command::{
 pub(super) use reads::ReadOrder;
 
 /// The maximum number of unanswered commands of a connection.
-pub(super) const MOST_COMMANDS: usize = 128;
+pub(super) const MOST_COMMANDS: usize = 256;
 
 /// The maximum number of keys in the commands that run concurrently. A command with more keys runs
 /// by itself.
@@ -75,10 +75,11 @@ pub(super) struct Pipeline {
     /// The number of entries at the front whose responses are final, and their last mark.
     settled: usize,
     settled_mark: u64,
-    /// Whether a read waits for all earlier commands.
-    pub(super) reads_alone: bool,
-    /// Whether a command has failed since the last success. Then even such reads overlap, so that a
-    /// dead peer costs them one deadline together. Those that succeed run again.
+    pub(super) read_order: ReadOrder,
+    /// By how much fewer reads overlap, because their keys keep changing.
+    narrowing: usize,
+    /// Whether a command has failed since the last success. Then all reads overlap, so that a dead
+    /// peer costs them one deadline together. Those that succeed run again.
     is_failing: bool,
     update_order: UpdateOrder,
     /// The key and the start of a serial update that has just waited in vain for other replicas.
@@ -102,11 +103,29 @@ struct Entry {
     overlaps: bool,
     /// The lowest and the highest mark of its answers.
     marks: Option<RangeInclusive<u64>>,
+    /// The versions in its answers, if all are known.
+    found: Option<Found>,
+    /// The same for its last run, with the mark by which they were current.
+    earlier: Option<(Option<Found>, u64)>,
+    /// The causal contexts that its response reveals, once that is final.
+    revealed: Vec<(Key, Context)>,
 }
 
 impl Entry {
     const fn new(name: &'static str, keys: usize, stage: Stage) -> Self {
-        Self { name, keys, input: 0, reserved: 0, stage, again: None, overlaps: false, marks: None }
+        Self {
+            name,
+            keys,
+            input: 0,
+            reserved: 0,
+            stage,
+            again: None,
+            overlaps: false,
+            marks: None,
+            found: None,
+            earlier: None,
+            revealed: Vec::new(),
+        }
     }
 }
 
@@ -241,11 +260,13 @@ impl Pipeline {
         self.settle();
         let at = self.next_start()?;
         let place = Place(self.first + at as u64);
-        let Entry { name, stage, reserved, again, overlaps, marks, .. } = &mut self.entries[at];
+        let Entry { name, stage, reserved, again, overlaps, marks, found, revealed, .. } =
+            &mut self.entries[at];
         let Stage::New(plan, deadline) = std::mem::replace(stage, Stage::Looking) else {
             return None;
         };
         (*overlaps, *marks) = (at > self.settled, None);
+        (*found, *revealed) = (Some(Found::default()), Vec::new());
         let may_repeat = *overlaps || matches!(plan, Plan::Task(_));
         *again = may_repeat.then(|| plan.copy_of_read()).flatten();
         let (next, start) = match plan {
@@ -305,7 +326,7 @@ impl Pipeline {
             | Plan::Look(_)
             | Plan::Wait(_) => return (at == 0).then_some(at),
         };
-        let waits = self.reads_alone && !self.is_failing && at > self.settled || self.is_tight;
+        let waits = at >= self.settled + self.window() || self.is_tight;
         if at == 0 {
             return Some(at);
         } else if waits && !footprint.is_update() || self.entries[at].keys > MOST_KEYS {
@@ -380,7 +401,7 @@ impl Pipeline {
     /// operations, if any.
     pub(super) fn resume(&mut self, place: Place) -> Option<Vec<Operation>> {
         let at = self.index(place)?;
-        let Entry { stage, reserved, .. } = self.entries.get_mut(at)?;
+        let Entry { stage, reserved, overlaps, revealed, .. } = self.entries.get_mut(at)?;
         if let Stage::Postponed(plan, length) = stage {
             *reserved = *length;
             *stage = Stage::New(std::mem::replace(plan, Plan::Answer(Response::Nil)), None);
@@ -398,11 +419,14 @@ impl Pipeline {
                 None
             }
             Step::Answer(response) => {
-                if response.code().is_none() || running.task.footprint().is_update() {
-                    self.revealed.append(&mut running.shown);
+                let is_update = running.task.footprint().is_update();
+                if response.code().is_none() || is_update {
+                    let is_final = is_update || !*overlaps;
+                    (if is_final { &mut self.revealed } else { revealed })
+                        .append(&mut running.shown);
                 }
                 if self.update_order == UpdateOrder::Serial
-                    && running.task.footprint().is_update()
+                    && is_update
                     && matches!(response.code(), Some("INDETERMINATE" | "NOREPLICAS" | "LOCKED"))
                 {
                     self.timed_out =

@@ -26,7 +26,7 @@ use super::mailbox::{Letter, Mailbox};
 use super::native::Native;
 use super::shared_reads::SharedReads;
 use super::wanted::{Finished, Owner, Wanted, changes};
-use crate::hosted::Coordination;
+use crate::hosted::{Coordination, Found, Versioning};
 use crate::native::{Attempts, Body, Failure, Next, Numbers, Way, fits_within};
 use crate::redis::command::{Answered, Updated, longest_in};
 use crate::submission::{Submission, Submitter};
@@ -51,12 +51,14 @@ struct Heard {
     from: ReplicaId,
     token: Token,
     context: Option<Context>,
+    found: Option<Found>,
 }
 
 pub(super) struct Requests {
     me: ReplicaId,
     deadline: Duration,
     coordination: Coordination,
+    versioning: Option<Versioning>,
     /// See [`Attempts::retrying_aborts`].
     retries_aborts: bool,
     /// The longest value that may be written.
@@ -130,6 +132,7 @@ impl Requests {
             me,
             deadline: config.deadline,
             coordination,
+            versioning: config.versioning,
             retries_aborts: config.service.reports_aborts,
             longest_value: config.longest_value,
             submitter,
@@ -374,7 +377,8 @@ impl Requests {
         pending.attempts.turn_to(self.me);
         self.counters.count(Counter::AskedHere);
         let mailbox = Arc::clone(&self.mailbox);
-        let answer = Box::new(move |reply| mailbox.put(Letter::Answer(client, reply)));
+        let answer =
+            Box::new(move |reply, found| mailbox.put(Letter::Answer(client, reply, found)));
         let submission = Submission { client, request: pending.request.clone(), after, answer };
         match self.submitter.submit_one_of_several(submission) {
             Ok(()) => {
@@ -407,14 +411,18 @@ impl Requests {
         &mut self,
         place: Option<usize>,
         from: ReplicaId,
-        reply: Reply,
+        (reply, found): (Reply, Option<Found>),
         native: &Native,
         now: Instant,
     ) {
         self.unanswered_since.take_if(|_| from != self.me);
         let Some((at, pending)) = self.pending(place, reply.request) else { return };
         let next = pending.attempts.on_answer(from, reply.outcome, now);
-        let heard = Heard { from, token: reply.token, context: reply.context };
+        let found = match self.versioning {
+            Some(Versioning::Context) => reply.context.as_ref().map(Found::of),
+            Some(Versioning::OwnCopy) | None => found,
+        };
+        let heard = Heard { from, token: reply.token, context: reply.context, found };
         self.go_on(at, next, Some(heard), native, now);
     }
 
@@ -520,6 +528,7 @@ impl Requests {
             None => idle.for_each(|at| self.free_up(at)),
         }
         let seen = answer.as_ref().map_or(Token::default(), |heard| heard.token);
+        let found = answer.as_ref().and_then(|heard| heard.found);
         let context = answer.as_ref().and_then(|heard| heard.context.clone());
         let context = context.filter(|context| !context.is_empty());
         let shown = pending.request.operation.key().cloned().zip(context);
@@ -540,6 +549,7 @@ impl Requests {
             answered,
             seen,
             shown,
+            found,
             updated,
             written,
         });
@@ -562,6 +572,7 @@ impl Requests {
             answered,
             seen,
             shown: None,
+            found: None,
             updated: None,
             written: None,
         });

@@ -303,7 +303,9 @@ impl<S: Read + Write> Server<S> {
     fn on_letters(&mut self, now: Instant) {
         for letter in self.work.mailbox.take() {
             match letter {
-                Letter::Answer(client, reply) => self.work.on_own_answer(client, reply, now),
+                Letter::Answer(client, reply, found) => {
+                    self.work.on_own_answer(client, (reply, found), now)
+                }
                 Letter::Native(to, client, reply, is_update) => {
                     self.work.native.answer(to, client, reply, is_update);
                 }
@@ -340,7 +342,7 @@ impl<S: Read + Write> Server<S> {
                     if !requests.is_asked_elsewhere(place) {
                         native.hand_in(client, reply.clone());
                     }
-                    requests.on_answer(place, from, reply, native, now);
+                    requests.on_answer(place, from, (reply, None), native, now);
                 }
                 Body::Busy { client, request, .. } => {
                     let next = |attempts: &mut Attempts| attempts.on_busy(now);

@@ -143,7 +143,15 @@ mod tests {
     ) -> (Vec<usize>, Option<(usize, u64)>) {
         let (owner, seen, mut all) = (Owner::of_lane(owner), Token::default(), Vec::new());
         let next = shared.finish(
-            Finished { owner, answered, seen, shown: None, updated: None, written: None },
+            Finished {
+                owner,
+                answered,
+                seen,
+                shown: None,
+                found: None,
+                updated: None,
+                written: None,
+            },
             &mut all,
             now,
         );

@@ -5,6 +5,7 @@ use std::time::Instant;
 use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, Terms, Token};
 
 use super::pipeline::Place;
+use crate::hosted::Found;
 use crate::redis::command::{Answered, Updated};
 
 /// The origin of an operation: its connection, command and index.
@@ -41,6 +42,8 @@ pub(super) struct Finished {
     pub(super) seen: Token,
     /// The causal context that was read, if siblings are kept.
     pub(super) shown: Option<(Key, Context)>,
+    /// The version that a read has found, if that is known.
+    pub(super) found: Option<Found>,
     /// The update's position, for `WAIT`. It is `None` for other operations.
     pub(super) updated: Option<Updated>,
     /// The key that such an update has changed, if it names one.

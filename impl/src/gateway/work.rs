@@ -26,7 +26,7 @@ use super::scans::Looks;
 use super::sweep::Sweep;
 use super::wanted::{Finished, Owner, Wanted};
 use super::{Config, GatewayError};
-use crate::hosted::{self, Coordination};
+use crate::hosted::{self, Coordination, Found};
 use crate::native::Failure;
 use crate::redis::codec::Response;
 use crate::redis::command::{
@@ -176,7 +176,12 @@ impl Work {
     }
 
     /// Handles the answer of this node's replica to an operation of a connection.
-    pub(super) fn on_own_answer(&mut self, client: ClientId, reply: Reply, now: Instant) {
+    pub(super) fn on_own_answer(
+        &mut self,
+        client: ClientId,
+        reply: (Reply, Option<Found>),
+        now: Instant,
+    ) {
         let place = self.ids.place(client);
         self.requests.on_answer(place, self.status.replica, reply, &self.native, now);
     }
@@ -185,7 +190,7 @@ impl Work {
     pub(super) fn on_stray(&mut self, client: ClientId, reply: Reply, now: Instant) {
         self.native.pass_on(client, &reply);
         // The connection may be here, although another replica received its request.
-        self.on_own_answer(client, reply, now);
+        self.on_own_answer(client, (reply, None), now);
     }
 
     /// Moves the finished responses of a connection into its output. Returns whether there were
@@ -204,7 +209,7 @@ impl Work {
         now: Instant,
     ) -> bool {
         let mut begun = false;
-        connection.pipeline.reads_alone = self.read_order() == ReadOrder::Serial;
+        connection.pipeline.read_order = self.read_order();
         if let Some((key, since)) = connection.pipeline.timed_out.take()
             && now > since + self.config.deadline / 4
         {
@@ -355,6 +360,7 @@ impl Work {
         let deadline = Some(connection.pipeline.since(place, false, now) + self.config.deadline);
         match self.read_order() {
             ReadOrder::Token => connection.pipeline.mark(place, seen.0.0),
+            ReadOrder::Version => connection.pipeline.mark(place, self.arrivals),
             ReadOrder::Serial => connection.pipeline.mark(place, 0),
             ReadOrder::Position | ReadOrder::Arrival => {}
         }
@@ -380,7 +386,7 @@ impl Work {
         finished: Finished,
         now: Instant,
     ) {
-        let Finished { owner, answered, seen, shown, updated, written } = finished;
+        let Finished { owner, answered, seen, shown, found, updated, written } = finished;
         let session = &mut connection.session;
         self.note(session, seen, updated);
         if let Some((key, mut context)) = shown {
@@ -397,8 +403,9 @@ impl Work {
         let mark = match order {
             ReadOrder::Position => seen.0.0,
             ReadOrder::Token => session.seen.0.0,
-            ReadOrder::Arrival | ReadOrder::Serial => self.arrivals,
+            ReadOrder::Arrival | ReadOrder::Version | ReadOrder::Serial => self.arrivals,
         };
+        connection.pipeline.note_version(owner.place, owner.index, found);
         match answered {
             Ok(_) => connection.pipeline.mark(owner.place, mark),
             // The command tries again, or key by key.

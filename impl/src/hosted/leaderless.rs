@@ -1,15 +1,16 @@
 //! Runs leaderless replication on a node.
 
 use holdfast_models::leaderless::{
-    Agreement, Cell, Leaderless, Message, Patience as Given, Piece, Register, Replica, Timer,
+    Agreement, Cell, Deletion, Leaderless, Membership, Message, Patience as Given, Piece, Register,
+    Replica, TieBreak, Timer, WriteBack,
 };
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{Refusal, ReplicaId, Request, Version};
+use holdfast_models::vocabulary::{Key, Refusal, ReplicaId, Request, Version};
 
 use super::observer::Observer;
 use super::{
-    Contents, Coordination, Facts, Hosted, Need, Observation, Placement, RegisterFacts, Service,
-    Sources,
+    Contents, Coordination, Facts, Found, Hosted, Need, Observation, Placement, RegisterFacts,
+    Service, Sources, Versioning,
 };
 use crate::config::{Patience, Timers};
 
@@ -161,6 +162,27 @@ impl Hosted for Leaderless {
         }
     }
 
+    /// An earlier version must never come back, and a read has to repair its coordinator.
+    fn versioning(&self) -> Option<Versioning> {
+        let only_grows = self.deletion == Deletion::Tombstone
+            && self.ties != TieBreak::Arrival
+            && self.membership == Membership::Configured;
+        if !only_grows || self.agreement != Agreement::Nothing {
+            None
+        } else if self.keeps_siblings() {
+            Some(Versioning::Context)
+        } else {
+            (self.write_back != WriteBack::Nobody).then_some(Versioning::OwnCopy)
+        }
+    }
+
+    fn own_version(&self, me: ReplicaId, replica: &Replica, key: &Key) -> Option<Found> {
+        let cell = replica.durable.registers.get(key).and_then(|it| it.cells.first());
+        // Only this rule can replace a value without changing the version.
+        let value = cell.map(|it| &it.value).filter(|_| self.ties == TieBreak::Value);
+        self.homes(key).contains(me).then(|| Found::of((cell.map(|it| &it.version), value)))
+    }
+
     fn lacks(&self) -> &'static [Need] {
         use Need::{Calls, Counters, Leader, Log, Sets};
         if self.agreement == Agreement::Nothing {
@@ -222,7 +244,7 @@ const LOOKS: u32 = 4;
 #[cfg(test)]
 mod tests {
     use holdfast_models::leaderless::Agreement;
-    use holdfast_models::vocabulary::{Key, Operation, RequestId, Terms};
+    use holdfast_models::vocabulary::{Operation, RequestId, Terms};
 
     use super::*;
 

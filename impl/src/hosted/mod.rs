@@ -6,6 +6,7 @@ mod cells;
 mod convergent;
 mod certification;
 mod facts;
+mod found;
 mod guarantee;
 mod home_region;
 mod leaderless;
@@ -36,6 +37,7 @@ pub use facts::{
     CellFacts, Contents, Facts, LockFacts, LogFacts, Observation, OrderFacts, RegionFacts,
     RegisterFacts,
 };
+pub use found::{Found, Versioning};
 pub use listed::{Listed, Sources, Span};
 pub use need::Need;
 pub use printed::Printed;
@@ -133,6 +135,16 @@ pub trait Hosted:
     /// completed.
     fn reads_may_lag(&self) -> bool {
         false
+    }
+
+    /// What shows the version that a read has found, where reads have no common order.
+    fn versioning(&self) -> Option<Versioning> {
+        None
+    }
+
+    /// The version of `key` that replica `me` stores, under [`Versioning::OwnCopy`].
+    fn own_version(&self, _me: ReplicaId, _replica: &Self::Replica, _key: &Key) -> Option<Found> {
+        None
     }
 
     /// What the protocol cannot do for commands. It may refuse other requests too.

@@ -62,6 +62,7 @@ pub fn gateway_config<P: Hosted>(
         transacts: P::TRANSACTS,
         lacks,
         update_order,
+        versioning: protocol.versioning(),
         expiry,
         longest_value,
         deadline,

@@ -14,7 +14,7 @@ fn submission() -> Submission {
     let operation = Operation::Read { key: Key::from("x") };
     let request =
         Request { id: RequestId(1), token: Token::default(), operation, terms: Terms::default() };
-    Submission { client: ClientId(1), request, answer: Box::new(|_| ()), after: None }
+    Submission { client: ClientId(1), request, answer: Box::new(|_, _| ()), after: None }
 }
 
 #[test]

@@ -90,7 +90,7 @@ impl Author {
         let moves = matches!(request.operation, Operation::Read { .. }) && random.per_mille(200);
         let site = if moves { random.below(world.sites.len() as u64) as usize } else { self.site };
         let (reply, replies) = channel();
-        let answer = Box::new(move |it| _ = reply.send(it));
+        let answer = Box::new(move |it, _| _ = reply.send(it));
         world.sites[site].submit(Submission {
             client: self.id,
             request: request.clone(),

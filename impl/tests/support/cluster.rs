@@ -228,7 +228,7 @@ impl Replicas {
             if answers.get(&client).is_some_and(|(request, _)| *request == reply.request)
                 && let Some((_, answer)) = answers.remove(&client)
             {
-                answer(reply);
+                answer(reply, None);
             }
         }
         while let Ok(submitted) = self.members[at].submitted.try_recv() {
@@ -272,7 +272,7 @@ impl Member {
         if self.answers.get(&client).is_some_and(|(request, _)| *request == reply.request)
             && let Some((_, answer)) = self.answers.remove(&client)
         {
-            answer(reply);
+            answer(reply, None);
         }
     }
 }

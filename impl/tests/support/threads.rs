@@ -93,7 +93,7 @@ impl Threads {
             terms: Terms::default(),
         };
         let client = ClientId(client);
-        let answer_to = Box::new(move |reply| drop(heard.try_send(reply)));
+        let answer_to = Box::new(move |reply, _| drop(heard.try_send(reply)));
         let submission = Submission { client, request, answer: answer_to, after: None };
         self.running[replica].submitter.submit(submission).ok()?;
         answer.recv_timeout(Duration::from_secs(5)).ok().map(|reply| reply.outcome)
@@ -158,7 +158,7 @@ pub(crate) fn load(
             terms: Terms::default(),
         };
         let (heard, done) = (heard.clone(), Arc::clone(&done));
-        let answer = Box::new(move |reply: holdfast_models::vocabulary::Reply| {
+        let answer = Box::new(move |reply: holdfast_models::vocabulary::Reply, _| {
             if reply.outcome == Outcome::Done {
                 done.fetch_add(1, Ordering::Relaxed);
             }

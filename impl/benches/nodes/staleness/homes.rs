@@ -127,7 +127,7 @@ impl Homes {
 
     fn submit(&mut self, to: ReplicaId, client: ClientId, request: Request) {
         let heard = Arc::clone(&self.heard);
-        let answer = Box::new(move |reply: Reply| {
+        let answer = Box::new(move |reply: Reply, _| {
             heard.lock().unwrap_or_else(PoisonError::into_inner).push((client, reply.outcome));
         });
         let submission = Submission { client, request, answer, after: None };

@@ -80,7 +80,15 @@ impl Gateway {
             self.write("contended", 1);
             let (answered, seen) = (self.execute(operation), Token(self.store.applied.position));
             self.lanes.on_finished(
-                Finished { owner, answered, seen, shown: None, updated: None, written: None },
+                Finished {
+                    owner,
+                    answered,
+                    seen,
+                    shown: None,
+                    found: None,
+                    updated: None,
+                    written: None,
+                },
                 self.now,
             );
         }

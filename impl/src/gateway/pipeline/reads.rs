@@ -3,25 +3,34 @@
 //! Pipelined reads run concurrently, so a later one can overtake an earlier one and show an older
 //! state. Each answer therefore gets a *mark* that grows with the state that it shows. A read whose
 //! mark is below that of the preceding command runs again.
+//!
+//! Leaderless reads have no common order. There, a read that has overlapped earlier ones runs again
+//! once they are answered. If it then finds the same version, that version was current from its
+//! first answer on, so the later reads need not wait for its second one. This is the *double
+//! collect* of Afek et al. (1993), and it takes two passes for any number of unchanged keys.
 
 use std::ops::RangeInclusive;
 
-use super::{Entry, Pipeline, Place, Stage};
+use super::{Entry, MOST_COMMANDS, Pipeline, Place, Stage};
 use crate::gateway::Config;
-use crate::hosted::Coordination;
+use crate::hosted::{Coordination, Found};
 
 /// What the marks of a protocol's answers are.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::gateway) enum ReadOrder {
     /// The log position that was read.
+    #[default]
     Position,
     /// The session token, both before and after the read. So a read runs again unless it was sent
     /// with the token of the preceding answer.
     Token,
     /// The order of arrival, where the node's own replica answers every read.
     Arrival,
-    /// Reads ask several replicas, so they run one after another. One that overlaps all the same
-    /// gets the mark 0.
+    /// The number of answers that had arrived, both before and after the read. The versions that it
+    /// finds are compared too.
+    Version,
+    /// Reads ask other replicas and show no version, so they run one after another. One that
+    /// overlaps all the same gets the mark 0.
     Serial,
 }
 
@@ -32,6 +41,7 @@ impl ReadOrder {
             Coordination::Keeper => Self::Arrival,
             Coordination::Leader if config.service.guaranteed_followers > 0 => Self::Arrival,
             Coordination::Leader if reads_may_lag => Self::Token,
+            Coordination::Anyone if config.versioning.is_some() => Self::Version,
             Coordination::Leader | Coordination::Anyone => Self::Serial,
         }
     }
@@ -46,6 +56,28 @@ impl Pipeline {
         }
     }
 
+    /// Notes the version that the operation number `index` of a command has found.
+    pub(in crate::gateway) fn note_version(
+        &mut self,
+        place: Place,
+        index: usize,
+        found: Option<Found>,
+    ) {
+        if let Some(entry) = self.index(place).and_then(|at| self.entries.get_mut(at)) {
+            entry.found = entry.found.zip(found).map(|(all, found)| all.and(index, found));
+        }
+    }
+
+    /// The number of reads that may be under way, from the first that is not final.
+    pub(super) const fn window(&self) -> usize {
+        match self.read_order {
+            _ if self.is_failing => MOST_COMMANDS,
+            ReadOrder::Position | ReadOrder::Token | ReadOrder::Arrival => MOST_COMMANDS,
+            ReadOrder::Version => MOST_COMMANDS - self.narrowing,
+            ReadOrder::Serial => 1,
+        }
+    }
+
     /// Notes that an operation of a command has failed. Its response shows no state, and is final.
     pub(in crate::gateway) fn fail(&mut self, place: Place) {
         if let Some(entry) = self.index(place).and_then(|at| self.entries.get_mut(at)) {
@@ -53,32 +85,81 @@ impl Pipeline {
         }
     }
 
-    /// Makes the responses of the first commands final, up to one that has to run again. All later
+    /// Makes the responses of the first commands final, up to one that has to run again. Later
     /// reads that are outdated then run again with it.
     pub(super) fn settle(&mut self) {
+        let is_versioned = self.read_order == ReadOrder::Version;
         while let Some(entry) = self.entries.get_mut(self.settled) {
             if entry.is_below(self.settled_mark) {
                 self.is_failing = false;
-                let mark = self.settled_mark;
-                let outdated = self.entries.iter_mut().filter(|entry| entry.is_below(mark));
-                return outdated.for_each(Entry::repeat);
+                if !is_versioned {
+                    let mark = self.settled_mark;
+                    let outdated = self.entries.iter_mut().filter(|entry| entry.is_below(mark));
+                    outdated.for_each(Entry::repeat);
+                }
+                break;
             }
             if !matches!(entry.stage, Stage::Answered(..)) {
-                return;
+                break;
             }
             (entry.again, self.is_failing) = (None, entry.marks.is_none() && entry.keys > 0);
-            self.settled_mark = entry.marks.as_ref().map_or(self.settled_mark, |it| *it.end());
+            self.revealed.append(&mut entry.revealed);
             self.settled += 1;
+            let Some(end) = entry.marks.as_ref().map(|it| *it.end()) else { continue };
+            if is_versioned {
+                self.settled_mark = self.settled_mark.max(entry.unchanged_since().unwrap_or(end));
+                // Each change makes all later reads run again, so busy keys get a narrow window.
+                self.narrowing = if entry.earlier.is_some() && entry.unchanged_since().is_none() {
+                    self.narrowing.midpoint(MOST_COMMANDS)
+                } else {
+                    self.narrowing.saturating_sub(1)
+                };
+            } else {
+                self.settled_mark = end;
+            }
+        }
+        if is_versioned {
+            self.read_again();
+        }
+    }
+
+    /// Repeats the reads that were sent too early, as far as all earlier ones have had an answer.
+    /// A read that runs again is expected to find the same version.
+    fn read_again(&mut self) {
+        let (mut mark, window) = (self.settled_mark, self.window());
+        for entry in self.entries.iter_mut().skip(self.settled).take(window) {
+            if entry.is_below(mark) {
+                entry.repeat();
+            }
+            mark = match entry.earlier {
+                _ if entry.is_complete() => mark.max(entry.current_by()),
+                Some((_, current_by)) => mark.max(current_by),
+                None => return,
+            };
         }
     }
 }
 
 impl Entry {
+    const fn is_complete(&self) -> bool {
+        matches!(self.stage, Stage::Answered(..))
+            || matches!(&self.stage, Stage::Running(running) if running.missing == 0)
+    }
+
+    /// The mark since which its versions have been current, if two runs have found the same ones.
+    fn unchanged_since(&self) -> Option<u64> {
+        let (found, mark) = self.earlier?;
+        (found.is_some() && found == self.found).then_some(mark)
+    }
+
+    /// The mark by which its versions were current.
+    fn current_by(&self) -> u64 {
+        self.unchanged_since().or_else(|| self.marks.as_ref().map(|it| *it.end())).unwrap_or(0)
+    }
+
     /// Whether it is an overlapping read that has all its answers.
     pub(super) fn may_repeat(&self) -> bool {
-        let is_complete = matches!(self.stage, Stage::Answered(..))
-            || matches!(&self.stage, Stage::Running(running) if running.missing == 0);
-        is_complete && self.overlaps && self.again.is_some()
+        self.is_complete() && self.overlaps && self.again.is_some()
     }
 
     /// Whether it may repeat, and one of its answers is below `mark`.
@@ -88,6 +169,7 @@ impl Entry {
 
     pub(super) fn repeat(&mut self) {
         if let Some(plan) = self.again.take() {
+            self.earlier = Some((self.found, self.current_by()));
             self.stage = Stage::New(plan, None);
         }
     }

@@ -222,7 +222,7 @@ fn reads_that_show_an_older_state_than_an_earlier_one_run_again_together() {
 
 #[test]
 fn serial_reads_run_one_after_another() {
-    let mut pipeline = Pipeline { reads_alone: true, ..Pipeline::default() };
+    let mut pipeline = Pipeline { read_order: ReadOrder::Serial, ..Pipeline::default() };
     for words in ["GET a", "GET b", "SET a 1", "SET b 1"] {
         push(&mut pipeline, words);
     }
@@ -317,7 +317,7 @@ fn a_read_of_two_keys_reveals_neither_if_one_fails() {
 
 #[test]
 fn serial_reads_fail_together_and_those_that_succeed_run_again() {
-    let mut pipeline = Pipeline { reads_alone: true, ..Pipeline::default() };
+    let mut pipeline = Pipeline { read_order: ReadOrder::Serial, ..Pipeline::default() };
     for words in ["GET dead", "GET a", "GET lost", "GET b", "GET c"] {
         push(&mut pipeline, words);
     }
@@ -357,4 +357,54 @@ fn dropped_results_are_read_again_one_at_a_time() {
     pipeline.resume(Place(0));
     assert_eq!(pipeline.pop(), Some((Response::bulk(long), Ending::Open)));
     assert_eq!(started(&mut pipeline), [Place(1)]);
+}
+
+/// Answers the reads of a leaderless pipeline in passes, the last read first. `version` has the
+/// place and the pass. Returns the places in each pass.
+fn passes(pipeline: &mut Pipeline, version: impl Fn(u64, u64) -> Option<u64>) -> Vec<Vec<u64>> {
+    let (mut arrivals, mut passes) = (0, Vec::new());
+    loop {
+        let places = started(pipeline);
+        if places.is_empty() {
+            return passes;
+        }
+        places.iter().for_each(|place| pipeline.mark(*place, arrivals));
+        for place in places.iter().rev() {
+            arrivals += 1;
+            pipeline.note_version(*place, 0, version(place.0, passes.len() as u64).map(Found::of));
+            pipeline.mark(*place, arrivals);
+            pipeline.show(*place, ("x".into(), Context::default()), &found("same"));
+            pipeline.answer(*place, 0, found("same"));
+        }
+        passes.push(places.iter().map(|it| it.0).collect());
+    }
+}
+
+fn leaderless_reads(count: usize) -> Pipeline {
+    let mut pipeline = Pipeline { read_order: ReadOrder::Version, ..Pipeline::default() };
+    (0..count).for_each(|key| push(&mut pipeline, &format!("GET {key}")));
+    pipeline
+}
+
+#[test]
+fn reads_of_unchanged_keys_take_two_passes_and_reveal_only_the_second() {
+    let mut pipeline = leaderless_reads(4);
+    assert_eq!(passes(&mut pipeline, |_, _| Some(1)), [vec![0, 1, 2, 3], vec![1, 2, 3]]);
+    assert_eq!(pipeline.revealed.len(), 4);
+}
+
+#[test]
+fn the_reads_after_a_changed_or_unknown_version_run_again_although_the_value_is_the_same() {
+    let expected = [vec![0, 1, 2, 3], vec![1, 2, 3], vec![2, 3]];
+    let changed = |place, pass| Some(u64::from(place == 1 && pass > 0));
+    assert_eq!(passes(&mut leaderless_reads(4), changed), expected);
+    assert_eq!(passes(&mut leaderless_reads(4), |place, _| (place != 1).then_some(1)), expected);
+}
+
+#[test]
+fn keys_that_always_change_cost_no_more_passes_than_serial_reads_and_few_more_reads() {
+    let mut pipeline = leaderless_reads(MOST_COMMANDS);
+    let passes = passes(&mut pipeline, |_, pass| Some(pass));
+    assert!(passes.len() <= MOST_COMMANDS && passes.concat().len() < 5 * MOST_COMMANDS);
+    assert_eq!(std::iter::from_fn(|| pipeline.pop()).count(), MOST_COMMANDS);
 }

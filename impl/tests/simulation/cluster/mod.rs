@@ -253,7 +253,7 @@ impl<P: Subject> Simulation<P> {
                     return;
                 }
                 let (mailbox, index) = (Arc::clone(&self.mailbox), client.0 as usize);
-                let answer = Box::new(move |reply| {
+                let answer = Box::new(move |reply, _| {
                     mailbox.lock().expect("there is one thread").push((index, reply));
                 });
                 self.sites[to].submit(Submission { client, request, answer, after: None });
