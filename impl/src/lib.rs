@@ -14,6 +14,7 @@
 
 mod access;
 pub mod admin;
+mod bell;
 pub mod bounds;
 pub mod cli;
 pub mod config;
@@ -27,6 +28,7 @@ pub mod hosted;
 #[cfg(any(test, fuzzing))]
 pub mod hostile;
 mod lineage;
+mod loan;
 mod logging;
 pub mod moment;
 pub mod native;

@@ -20,6 +20,7 @@ use serde::Serialize;
 
 pub use crate::config::Addresses;
 use crate::hosted::{Contents, Facts, Found, Listed, LogFacts, Observation, Placement, Span};
+use crate::loan::Loan;
 
 /// The maximum number of replies from other replicas that wait for the driver.
 const MOST_FORWARDED: usize = 10_000;
@@ -101,6 +102,7 @@ pub struct Submitter {
 
 struct Shared {
     wake: Box<dyn Fn() + Send + Sync>,
+    loan: Loan,
     forwarder: OnceLock<Forwarder>,
     announcer: OnceLock<Announcer>,
     /// Whether the driver calls the announcer after its answers.
@@ -156,6 +158,7 @@ impl Submitter {
         let (queue, taken) = sync_channel(capacity);
         let shared = Shared {
             wake: Box::new(wake),
+            loan: Loan::default(),
             forwarder: OnceLock::new(),
             announcer: OnceLock::new(),
             is_announcing: AtomicBool::new(false),
@@ -334,6 +337,11 @@ impl Submitter {
     pub fn stop(&self) {
         self.shared.is_stopping.store(true, Ordering::Release);
         self.wake();
+    }
+
+    /// The place in which the gateway can borrow the driver's event loop.
+    pub(crate) fn loan(&self) -> &Loan {
+        &self.shared.loan
     }
 
     /// Wakes the driver.

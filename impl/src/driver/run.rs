@@ -11,12 +11,14 @@ use std::time::Duration;
 
 use holdfast_models::vocabulary::ReplicaId;
 use mio::net::UdpSocket;
-use mio::{Events, Interest, Poll, Token, Waker};
+use mio::{Events, Interest, Poll, Token};
 
 use super::clock::since_boot;
 use super::{Clock, Driver, EventLoop, Host, Report};
+use crate::bell::Bell;
 use crate::disk::{Disk, DiskError};
 use crate::hosted::Hosted;
+use crate::loan::Loop;
 use crate::moment::Moment;
 use crate::socket_buffer::make_room;
 use crate::submission::{Submitted, Submitter};
@@ -70,9 +72,8 @@ pub struct Sockets {
     peers: Udp,
     /// The addresses of all replicas, from replica 0. A host name may have none yet.
     addresses: Arc<Mutex<Vec<Option<SocketAddr>>>>,
-    waker: Arc<Waker>,
-    /// Whether another thread has woken the driver since it last looked.
-    is_woken: Arc<AtomicBool>,
+    events: Events,
+    bell: Arc<Bell>,
     /// Whether datagrams may be waiting: the operating system reports that once.
     is_readable: bool,
     unsent: u64,
@@ -91,23 +92,17 @@ impl Sockets {
         let mut peers = UdpSocket::bind(own)?;
         make_room(&peers);
         poll.registry().register(&mut peers, PEERS, Interest::READABLE)?;
-        let waker = Arc::new(Waker::new(poll.registry(), SUBMISSIONS)?);
-        let (is_woken, addresses) = (Arc::default(), Arc::new(Mutex::new(addresses)));
+        let bell = Arc::new(Bell::new(poll.registry(), SUBMISSIONS)?);
+        let (events, addresses) = (Events::with_capacity(16), Arc::new(Mutex::new(addresses)));
         let (peers, unsent, failed) = (Udp::new(peers), 0, BTreeMap::new());
-        Ok(Self { poll, peers, addresses, waker, is_woken, is_readable: true, unsent, failed })
+        Ok(Self { poll, peers, addresses, events, bell, is_readable: true, unsent, failed })
     }
 
     /// A function that wakes the driver from another thread, after that thread has submitted
     /// something.
     pub(crate) fn waker(&self) -> impl Fn() + Send + Sync + 'static {
-        let (waker, is_woken) = (Arc::clone(&self.waker), Arc::clone(&self.is_woken));
-        move || {
-            // One wake-up is enough until the driver looks at submissions.
-            if !is_woken.swap(true, Ordering::AcqRel) {
-                // A failed wake-up costs at most the longest wait.
-                let _ = waker.wake();
-            }
-        }
+        let bell = Arc::clone(&self.bell);
+        move || bell.ring()
     }
 
     /// A function that changes the address of a replica.
@@ -135,17 +130,17 @@ impl Sockets {
         }
     }
 
-    fn wait(&mut self, events: &mut Events, timeout: Duration) -> Result<(), NodeError> {
-        let timeout = if self.is_readable { Duration::ZERO } else { timeout };
-        match self.poll.poll(events, Some(timeout)) {
+    /// Waits for input. Submissions wake no thread from then until the next call.
+    fn wait(&mut self, timeout: Duration) -> Result<(), NodeError> {
+        let timeout = if self.bell.take() || self.is_readable { Duration::ZERO } else { timeout };
+        match self.poll.poll(&mut self.events, Some(timeout)) {
             Ok(()) => {}
             // A signal. Its handler has set the flag to stop.
             Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
             Err(error) => return Err(NodeError::Waiting(error)),
         }
-        // From here on, submissions may come too late for this round.
-        self.is_woken.swap(false, Ordering::AcqRel);
-        self.is_readable |= events.iter().any(|event| event.token() == PEERS);
+        self.bell.mute();
+        self.is_readable |= self.events.iter().any(|event| event.token() == PEERS);
         Ok(())
     }
 
@@ -167,7 +162,7 @@ impl Sockets {
 }
 
 /// A receiver of reports about the replica.
-pub trait Audience {
+pub trait Audience: Send + Sync {
     /// Whether a report was asked for since the last call.
     fn is_wanted(&self) -> bool;
 
@@ -183,60 +178,125 @@ pub fn run<P: Hosted, D: Disk>(
     mut driver: Driver<P, D>,
     sockets: Sockets,
     submitter: &Submitter,
-    submitted: &Receiver<Submitted>,
-    audience: &dyn Audience,
+    submitted: Receiver<Submitted>,
+    audience: Arc<dyn Audience>,
     stop: &AtomicBool,
 ) -> Result<(), NodeError> {
     let announcing = submitter.clone();
     driver.clients.announce = Some(Box::new(move || announcing.announce()));
     driver.storage.store.wake_by(sockets.waker());
     driver.bulk.wake_by(sockets.waker());
-    let (clock, mut host) = (Clock::new(), RealHost { sockets, submitted });
-    let mut node = EventLoop::new(driver, clock.clone(), submitter.clone());
-    let mut events = Events::with_capacity(16);
-    let mut published = Moment(0);
-    let mut drain_until: Option<Moment> = None;
-    let (mut has_more, mut expects_peers_at) = (true, Some(clock.now() + HEARD_WITHIN));
-    loop {
-        let wait = node.driver.deadline().map_or(LONGEST_WAIT, |at| at - clock.now());
-        let wait = if has_more { Duration::ZERO } else { wait.min(LONGEST_WAIT) };
-        host.sockets.wait(&mut events, wait)?;
-        has_more = node.round(&mut host)?;
-        let (now, driver, sockets) = (clock.now(), &mut node.driver, &host.sockets);
-        if now >= published + PUBLISHED_EVERY || audience.is_wanted() {
-            published = now;
-            audience.tell(driver.report(submitter, sockets.unsent));
+    let poller = sockets.poll.registry().try_clone().map_err(NodeError::Waiting)?;
+    submitter.loan().poller.get_or_init(|| poller);
+    let (clock, bell) = (Clock::new(), Arc::clone(&sockets.bell));
+    let mut running = Box::new(Running {
+        node: EventLoop::new(driver, clock.clone(), submitter.clone()),
+        host: RealHost { sockets, submitted },
+        submitter: submitter.clone(),
+        audience,
+        has_more: true,
+        due: Moment(0),
+        published: Moment(0),
+        expects_peers_at: Some(clock.now() + HEARD_WITHIN),
+        clock,
+        failure: None,
+    });
+    while !stop.load(Ordering::Acquire) {
+        running.wait_and_run()?;
+        let is_needed = |it: &Running<P, D>| it.failure.is_some() || stop.load(Ordering::Acquire);
+        running = submitter.loan().lend(running, || bell.wake(), is_needed);
+        running.failure.take().map_or(Ok(()), Err)?;
+    }
+    running.drain()
+}
+
+/// An event loop with all that it needs, so that either of two threads can run it.
+struct Running<P: Hosted, D> {
+    node: EventLoop<P, D>,
+    host: RealHost,
+    clock: Clock,
+    submitter: Submitter,
+    audience: Arc<dyn Audience>,
+    /// Whether inputs were left for the next round, and when that is due otherwise.
+    has_more: bool,
+    due: Moment,
+    published: Moment,
+    expects_peers_at: Option<Moment>,
+    /// The failure of a round on the gateway's thread. No round follows it.
+    failure: Option<NodeError>,
+}
+
+impl<P: Hosted, D: Disk> Running<P, D> {
+    fn wait_and_run(&mut self) -> Result<(), NodeError> {
+        self.host.sockets.wait(self.due - self.clock.now())?;
+        self.round()
+    }
+
+    fn round(&mut self) -> Result<(), NodeError> {
+        self.has_more = self.node.round(&mut self.host)?;
+        let now = self.clock.now();
+        if now >= self.published + PUBLISHED_EVERY || self.audience.is_wanted() {
+            self.published = now;
+            self.report();
         }
-        if expects_peers_at.take_if(|at| now >= *at).is_some() {
+        let driver = &self.node.driver;
+        if self.expects_peers_at.take_if(|at| now >= *at).is_some() {
             // Two followers may exchange nothing after their greetings.
             let is_silent = |id| driver.peers.wire.boot_of(id).is_none();
-            sockets.warn_of(|id| id != driver.settings.me && is_silent(id));
+            self.host.sockets.warn_of(|id| id != driver.settings.me && is_silent(id));
         }
-        if stop.load(Ordering::Acquire) && drain_until.is_none() {
-            tracing::info!(
-                waiting = driver.waiting(),
-                "shutting down: no new requests are accepted"
-            );
-            submitter.stop();
-            drain_until = Some(now + DRAINED_WITHIN);
-            // Submissions that arrived during this commit are handled in the next round.
-            continue;
-        }
-        if drain_until
-            .is_some_and(|until| now >= until || !has_more && !driver.has_more_to_say(now))
-        {
-            audience.tell(driver.report(submitter, sockets.unsent));
-            return node.finish(&mut host).map_err(NodeError::Disk);
+        let latest = if self.has_more { now } else { now + LONGEST_WAIT };
+        self.due = driver.deadline().map_or(latest, |at| at.min(latest));
+        Ok(())
+    }
+
+    fn report(&mut self) {
+        self.audience.tell(self.node.driver.report(&self.submitter, self.host.sockets.unsent));
+    }
+
+    /// Answers the clients that wait, and stops.
+    fn drain(mut self) -> Result<(), NodeError> {
+        let waiting = self.node.driver.waiting();
+        tracing::info!(waiting, "shutting down: no new requests are accepted");
+        self.submitter.stop();
+        let until = self.clock.now() + DRAINED_WITHIN;
+        loop {
+            self.wait_and_run()?;
+            let now = self.clock.now();
+            if now >= until || !self.has_more && !self.node.driver.has_more_to_say(now) {
+                self.report();
+                return self.node.finish(&mut self.host).map_err(NodeError::Disk);
+            }
         }
     }
 }
 
-struct RealHost<'a> {
-    sockets: Sockets,
-    submitted: &'a Receiver<Submitted>,
+impl<P: Hosted, D: Disk> Loop for Running<P, D> {
+    fn enter(&mut self, has_events: bool) {
+        let sockets = &mut self.host.sockets;
+        if self.failure.is_none() && has_events {
+            self.failure = sockets.wait(Duration::ZERO).err();
+        }
+        let is_due = sockets.bell.mute() || has_events || self.clock.now() >= self.due;
+        if self.failure.is_none() && is_due {
+            self.failure = self.round().err();
+        }
+    }
+
+    fn leave(&mut self) -> Duration {
+        if self.failure.is_none() && self.host.sockets.bell.take() {
+            self.failure = self.round().err();
+        }
+        if self.failure.is_some() { LONGEST_WAIT } else { self.due - self.clock.now() }
+    }
 }
 
-impl Host for RealHost<'_> {
+struct RealHost {
+    sockets: Sockets,
+    submitted: Receiver<Submitted>,
+}
+
+impl Host for RealHost {
     fn since_boot(&mut self) -> Duration {
         since_boot()
     }

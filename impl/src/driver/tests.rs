@@ -83,7 +83,8 @@ fn requests_submitted_before_a_stop_are_answered() {
     });
     submitter.submit(first).expect("there is room");
     let driver = driver(SingleLeader::majority(1), 1, 1 << 20);
-    run(driver, sockets, &submitter, &submitted, &Board::default(), &stop).expect("it stops");
+    run(driver, sockets, &submitter, submitted, Arc::new(Board::default()), &stop)
+        .expect("it stops");
     assert!(told.try_recv().is_ok(), "it was dropped");
 }
 

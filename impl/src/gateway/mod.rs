@@ -10,6 +10,7 @@
 //! means that nothing was changed, or stops reading from the connection.
 
 mod admission;
+mod borrowing;
 mod budget;
 mod chains;
 mod clients;
@@ -40,9 +41,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use mio::Waker;
-
 use crate::access::Guard;
+use crate::bell::Bell;
 use crate::bounds::MAX_VALUE;
 use crate::config::{Users, deadline};
 use crate::hosted::{Need, Service, UpdateOrder, Versioning};
@@ -182,7 +182,7 @@ pub struct Gateway {
     client: Option<SocketAddr>,
     counters: Arc<Counters>,
     is_stopping: Arc<AtomicBool>,
-    waker: Arc<Waker>,
+    bell: Arc<Bell>,
     thread: Option<JoinHandle<()>>,
 }
 
@@ -211,10 +211,10 @@ impl Gateway {
         let is_stopping = Arc::new(AtomicBool::new(false));
         let shared = (Arc::clone(&counters), Arc::clone(&is_stopping));
         let polling = polling::Polling::new(sockets, config, submitter, shared)?;
-        let waker = Arc::clone(&polling.waker);
+        let bell = Arc::clone(&polling.bell);
         let thread = std::thread::Builder::new().name("gateway".to_owned()).stack_size(STACK);
         let thread = thread.spawn(move || polling.run()).map_err(io("start its thread"))?;
-        Ok(Self { resp, client, counters, is_stopping, waker, thread: Some(thread) })
+        Ok(Self { resp, client, counters, is_stopping, bell, thread: Some(thread) })
     }
 
     /// The address for the Redis protocol.
@@ -243,8 +243,7 @@ impl Gateway {
 
     fn end(&mut self) {
         self.is_stopping.store(true, Ordering::Release);
-        // If the wake-up fails, the thread still wakes within a second.
-        let _ = self.waker.wake();
+        self.bell.ring();
         if let Some(thread) = self.thread.take() {
             let _ = thread.join();
         }

@@ -9,21 +9,24 @@ use std::time::{Duration, Instant};
 
 use mio::event::Event;
 use mio::net::{TcpListener, TcpStream, UdpSocket};
-use mio::{Events, Interest, Poll, Token, Waker};
+use mio::{Events, Interest, Poll, Token};
 use socket2::{SockRef, TcpKeepalive};
 
+use super::borrowing::Borrower;
 use super::native::Datagrams;
 use super::server::{Ready, Server, Surroundings};
 use super::{Config, Counters, GatewayError, Sockets};
+use crate::bell::Bell;
 use crate::submission::Submitter;
 use crate::udp::Udp;
 
 const WAKE: Token = Token(0);
 const LISTENER: Token = Token(1);
 const NATIVE: Token = Token(2);
+const REPLICA: Token = Token(3);
 
 /// The first token for connections.
-const FIRST_CONNECTION: usize = 3;
+const FIRST_CONNECTION: usize = 4;
 
 /// The number of new connections after which the others have their turn.
 const ACCEPTED_AT_ONCE: usize = 256;
@@ -34,7 +37,8 @@ const KEEPALIVE: TcpKeepalive =
 
 pub(super) struct Polling {
     poll: Poll,
-    pub(super) waker: Arc<Waker>,
+    pub(super) bell: Arc<Bell>,
+    submitter: Submitter,
     listener: Option<TcpListener>,
     /// Whether connections may be waiting: after an error, the system does not report them again.
     has_connections: bool,
@@ -51,7 +55,7 @@ impl Polling {
     ) -> Result<Self, GatewayError> {
         let io = |what| move |error| GatewayError::Io(what, error);
         let poll = Poll::new().map_err(io("wait for its sockets"))?;
-        let waker = Arc::new(Waker::new(poll.registry(), WAKE).map_err(io("be woken"))?);
+        let bell = Arc::new(Bell::new(poll.registry(), WAKE).map_err(io("be woken"))?);
         let mut listener = None;
         if let Some(socket) = sockets.resp {
             socket.set_nonblocking(true).map_err(io("use its TCP socket"))?;
@@ -70,28 +74,37 @@ impl Polling {
         }
         let port = listener.as_ref().and_then(|socket| socket.local_addr().ok());
         let port = port.map_or(0, |address| address.port());
-        let woken = Arc::clone(&waker);
-        // If a wake-up fails, the gateway still wakes within a second.
-        let wake = Box::new(move || drop(woken.wake()));
+        let rung = Arc::clone(&bell);
+        let wake = Box::new(move || rung.ring());
         let surroundings =
             Surroundings { native, port, wake, counters: Arc::clone(&counters), is_stopping };
-        let server = Server::new(config, submitter, surroundings)?;
-        Ok(Self { poll, waker, listener, has_connections: false, counters, server })
+        let server = Server::new(config, submitter.clone(), surroundings)?;
+        Ok(Self { poll, bell, submitter, listener, has_connections: false, counters, server })
     }
 
     /// Serves clients until the node stops.
     pub(super) fn run(mut self) {
         let mut events = Events::with_capacity(1024);
-        let mut may_accept = false;
+        let (mut may_accept, mut borrower) = (false, Borrower::new(REPLICA, Instant::now()));
         loop {
-            let timeout =
-                if may_accept { Duration::ZERO } else { self.server.timeout(Instant::now()) };
+            let due = borrower.rest(self.submitter.loan(), self.poll.registry(), Instant::now());
+            let timeout = if self.bell.take() || may_accept {
+                Duration::ZERO
+            } else {
+                self.server.timeout(Instant::now()).min(due.unwrap_or(Duration::MAX))
+            };
             match self.poll.poll(&mut events, Some(timeout)) {
                 Ok(()) => {}
                 Err(error) if error.kind() == ErrorKind::Interrupted => continue,
                 // Waiting for sockets has failed, so nothing can be served.
                 Err(_) => return,
             }
+            self.bell.mute();
+            let clients = events.iter().filter(|it| ![WAKE, REPLICA].contains(&it.token())).count();
+            let has_events = events.iter().any(|it| it.token() == REPLICA);
+            borrower.wake(self.submitter.loan(), clients, has_events, Instant::now());
+            // The round reads the mailbox, so answers up to here need no further one.
+            self.bell.mute();
             let now = Instant::now();
             events.iter().for_each(|event| self.on_event(event));
             self.counters.set_polled(now);
@@ -107,7 +120,7 @@ impl Polling {
 
     fn on_event(&mut self, event: &Event) {
         match event.token() {
-            WAKE => {}
+            WAKE | REPLICA => {}
             LISTENER => self.has_connections = true,
             NATIVE => self.server.expect_datagrams(),
             Token(token) => {

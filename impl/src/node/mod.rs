@@ -88,7 +88,7 @@ pub struct Node {
 }
 
 /// The main loop, independent of the protocol's type.
-type Drive = Box<dyn FnOnce(&Submitter, &Board, &AtomicBool) -> Result<(), NodeError> + Send>;
+type Drive = Box<dyn FnOnce(&Submitter, Arc<Board>, &AtomicBool) -> Result<(), NodeError> + Send>;
 
 impl Node {
     /// Opens the disk, the sockets and the trace of a replica, and starts its state machine. With
@@ -257,7 +257,7 @@ impl Node {
     /// If the disk fails, or turns out to [have lost synced data](DiskError::has_forgotten). The
     /// replica then has to be opened again.
     pub fn run(self, stop: &AtomicBool) -> Result<(), NodeError> {
-        let ended = (self.drive)(&self.submitter, &self.board, stop);
+        let ended = (self.drive)(&self.submitter, self.board, stop);
         // The gateway sends the driver's last answers, and then closes its connections.
         if let Some(gateway) = self.gateway {
             gateway.stop();
@@ -301,7 +301,7 @@ fn drive<P: Hosted>(
     sockets: Sockets,
     submitted: Receiver<Submitted>,
 ) -> Drive {
-    Box::new(move |submitter, board, stop| run(driver, sockets, submitter, &submitted, board, stop))
+    Box::new(move |submitter, board, stop| run(driver, sockets, submitter, submitted, board, stop))
 }
 
 fn submitter<F>(

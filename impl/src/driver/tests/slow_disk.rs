@@ -110,7 +110,7 @@ fn heard_during_a_sync() -> Vec<Message> {
     });
     let status = Status::new("test".to_owned(), ME, 1);
     let (unused, _) = Submitter::new(8, Vec::new(), status, || ());
-    run(driver, sockets, &unused, &submitted, &Board::default(), &stop).expect("it stops");
+    run(driver, sockets, &unused, submitted, Arc::new(Board::default()), &stop).expect("it stops");
     write_slowly.join().expect("nothing fails");
     told.recv().expect("the disk was synced")
 }

@@ -1,0 +1,80 @@
+//! Lends a node's event loop to the thread that serves its clients (the *gateway*).
+//!
+//! With a thread for each, a request wakes the one and its reply the other, which costs more than
+//! the request itself. So a gateway with little work runs the loop too. The loop's own thread then
+//! stands by. It takes the loop back if the gateway is late, so that no client delays a heartbeat,
+//! and if the gateway has enough work for two threads.
+
+use std::any::Any;
+use std::sync::{Mutex, MutexGuard, OnceLock};
+use std::time::{Duration, Instant};
+
+use mio::Registry;
+
+/// How long the gateway may leave the loop unattended, and how often that is checked.
+pub(crate) const GRACE: Duration = Duration::from_millis(2);
+
+/// An event loop that another thread can run. Neither method waits.
+pub(crate) trait Loop: Any + Send {
+    /// Runs a round if one is due, or if the loop's poller `has_events`. Until [`Self::leave`],
+    /// submissions wake no thread.
+    fn enter(&mut self, has_events: bool);
+
+    /// Runs a round if there are submissions. Returns the time until the next one is due.
+    fn leave(&mut self) -> Duration;
+}
+
+/// The place in which the two threads meet.
+#[derive(Default)]
+pub(crate) struct Loan {
+    /// The loop's poller, which is readable while the loop has events.
+    pub(crate) poller: OnceLock<Registry>,
+    terms: Mutex<Terms>,
+}
+
+#[derive(Default)]
+pub(crate) struct Terms {
+    pub(crate) lent: Option<Box<dyn Loop>>,
+    /// Until when the gateway attends to the loop.
+    pub(crate) until: Option<Instant>,
+}
+
+impl Terms {
+    pub(crate) fn hold_at(&self, now: Instant) -> bool {
+        self.until.is_some_and(|until| now < until)
+    }
+}
+
+impl Loan {
+    pub(crate) fn terms(&self) -> MutexGuard<'_, Terms> {
+        self.terms.lock().expect("the event loop has not panicked on the gateway's thread")
+    }
+
+    /// Lends `own` if the gateway asks for it, and calls `tell`. Returns it when the gateway no
+    /// longer attends to it, or when it `is_needed`.
+    pub(crate) fn lend<L: Loop>(
+        &self,
+        own: Box<L>,
+        tell: impl FnOnce(),
+        is_needed: impl Fn(&L) -> bool,
+    ) -> Box<L> {
+        let mut terms = self.terms();
+        if !terms.hold_at(Instant::now()) || is_needed(&own) {
+            return own;
+        }
+        terms.lent = Some(own);
+        drop(terms);
+        tell();
+        loop {
+            std::thread::sleep(GRACE);
+            let mut terms = self.terms();
+            let has_ended = !terms.hold_at(Instant::now());
+            let is_due = |it: &mut Box<dyn Loop>| {
+                has_ended || (&**it as &dyn Any).downcast_ref().is_some_and(&is_needed)
+            };
+            if let Some(own) = terms.lent.take_if(is_due) {
+                return (own as Box<dyn Any>).downcast().expect("only one loop is lent");
+            }
+        }
+    }
+}
