@@ -6,7 +6,7 @@
 //! and if the gateway has enough work for two threads.
 
 use std::any::Any;
-use std::sync::{Mutex, MutexGuard, OnceLock};
+use std::sync::{Mutex, MutexGuard, OnceLock, TryLockError};
 use std::time::{Duration, Instant};
 
 use mio::Registry;
@@ -67,7 +67,12 @@ impl Loan {
         tell();
         loop {
             std::thread::sleep(GRACE);
-            let mut terms = self.terms();
+            let mut terms = match self.terms.try_lock() {
+                Ok(terms) => terms,
+                // The gateway is running the loop.
+                Err(TryLockError::WouldBlock) => continue,
+                Err(TryLockError::Poisoned(_)) => self.terms(),
+            };
             let has_ended = !terms.hold_at(Instant::now());
             let is_due = |it: &mut Box<dyn Loop>| {
                 has_ended || (&**it as &dyn Any).downcast_ref().is_some_and(&is_needed)

@@ -35,6 +35,9 @@ pub trait Host {
 
     /// Sends a datagram, which may be lost.
     fn send(&mut self, to: ReplicaId, datagram: &[u8]);
+
+    /// Sends the datagrams that [`Self::send`] has kept to send them with others.
+    fn flush(&mut self) {}
 }
 
 /// A driver with its clock.
@@ -71,6 +74,7 @@ impl<P: Hosted, D: Disk> EventLoop<P, D> {
         let has_submissions = (0..batch).all(|_| self.take_submission(host));
         let now = self.read_clocks(host);
         self.driver.commit(now, |to, datagram| host.send(to, datagram))?;
+        host.flush();
         for (client, reply) in self.driver.take_strays() {
             self.submitter.pass_on(client, reply);
         }
@@ -87,6 +91,7 @@ impl<P: Hosted, D: Disk> EventLoop<P, D> {
         let now = self.read_clocks(host);
         self.driver.leave(now);
         self.driver.commit_all(now, |to, datagram| host.send(to, datagram))?;
+        host.flush();
         self.driver.close()
     }
 

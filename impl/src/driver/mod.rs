@@ -35,6 +35,7 @@ mod run;
 mod sender;
 mod storage;
 mod throttle;
+mod trains;
 mod views;
 
 #[cfg(test)]

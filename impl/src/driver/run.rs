@@ -14,6 +14,7 @@ use mio::net::UdpSocket;
 use mio::{Events, Interest, Poll, Token};
 
 use super::clock::since_boot;
+use super::trains::{Arriving, Leaving};
 use super::{Clock, Driver, EventLoop, Host, Report};
 use crate::bell::Bell;
 use crate::disk::{Disk, DiskError};
@@ -70,16 +71,41 @@ const HEARD_WITHIN: Duration = Duration::from_secs(5);
 pub struct Sockets {
     poll: Poll,
     peers: Udp,
+    arriving: Arriving,
+    leaving: Leaving,
     /// The addresses of all replicas, from replica 0. A host name may have none yet.
     addresses: Arc<Mutex<Vec<Option<SocketAddr>>>>,
     events: Events,
     bell: Arc<Bell>,
     /// Whether datagrams may be waiting: the operating system reports that once.
     is_readable: bool,
+    failures: Failures,
+}
+
+/// The datagrams that the operating system did not take. They count as lost.
+#[derive(Default)]
+struct Failures {
     unsent: u64,
     /// For each address, the number of datagrams that failed for another reason than a full socket
     /// buffer.
     failed: BTreeMap<SocketAddr, u64>,
+}
+
+impl Failures {
+    fn send(&mut self, peers: &Udp, address: SocketAddr, datagram: &[u8]) {
+        let Err(error) = peers.send(datagram, address) else { return };
+        self.unsent += 1;
+        if error.kind() != io::ErrorKind::WouldBlock {
+            let count = self.failed.entry(address).or_default();
+            *count += 1;
+            if *count == 10_u64.pow(count.ilog10()) {
+                tracing::warn!(
+                    %address, %error, count,
+                    "datagrams cannot be sent: check the replica's `peers` address, the route to it, and the firewall"
+                );
+            }
+        }
+    }
 }
 
 impl Sockets {
@@ -94,8 +120,19 @@ impl Sockets {
         poll.registry().register(&mut peers, PEERS, Interest::READABLE)?;
         let bell = Arc::new(Bell::new(poll.registry(), SUBMISSIONS)?);
         let (events, addresses) = (Events::with_capacity(16), Arc::new(Mutex::new(addresses)));
-        let (peers, unsent, failed) = (Udp::new(peers), 0, BTreeMap::new());
-        Ok(Self { poll, peers, addresses, events, bell, is_readable: true, unsent, failed })
+        let (arriving, (leaving, failures)) = (Arriving::at(&peers), Default::default());
+        let peers = Udp::new(peers);
+        Ok(Self {
+            poll,
+            peers,
+            arriving,
+            leaving,
+            addresses,
+            events,
+            bell,
+            is_readable: true,
+            failures,
+        })
     }
 
     /// A function that wakes the driver from another thread, after that thread has submitted
@@ -147,8 +184,11 @@ impl Sockets {
     /// The length of the next datagram, if one is there.
     fn receive(&mut self, buffer: &mut [u8]) -> Option<usize> {
         loop {
-            match self.peers.socket.recv(buffer) {
-                Ok(length) => return Some(length),
+            match self.arriving.next(&self.peers.socket) {
+                Ok(datagram) => {
+                    buffer[..datagram.len()].copy_from_slice(datagram);
+                    return Some(datagram.len());
+                }
                 // A peer's port is closed: the reply to an earlier datagram.
                 Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {}
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
@@ -251,7 +291,8 @@ impl<P: Hosted, D: Disk> Running<P, D> {
     }
 
     fn report(&mut self) {
-        self.audience.tell(self.node.driver.report(&self.submitter, self.host.sockets.unsent));
+        self.audience
+            .tell(self.node.driver.report(&self.submitter, self.host.sockets.failures.unsent));
     }
 
     /// Answers the clients that wait, and stops.
@@ -314,23 +355,15 @@ impl Host for RealHost {
     }
 
     fn send(&mut self, to: ReplicaId, datagram: &[u8]) {
-        let Sockets { peers, addresses, unsent, failed, .. } = &mut self.sockets;
+        let Sockets { peers, addresses, leaving, failures, .. } = &mut self.sockets;
         let addresses = addresses.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(Some(address)) = addresses.get(usize::from(to.0)) else {
-            return;
-        };
-        let Err(error) = peers.send(datagram, *address) else { return };
-        // Treat the failure as a lost message.
-        *unsent += 1;
-        if error.kind() != io::ErrorKind::WouldBlock {
-            let count = failed.entry(*address).or_default();
-            *count += 1;
-            if *count == 10_u64.pow(count.ilog10()) {
-                tracing::warn!(
-                    replica = to.0, %address, %error, count,
-                    "datagrams cannot be sent: check the replica's `peers` address, the route to it, and the firewall"
-                );
-            }
+        if let Some(Some(address)) = addresses.get(usize::from(to.0)) {
+            leaving.add(&peers.socket, (*address, datagram), |to, it| failures.send(peers, to, it));
         }
+    }
+
+    fn flush(&mut self) {
+        let Sockets { peers, leaving, failures, .. } = &mut self.sockets;
+        leaving.flush(&peers.socket, |to, it| failures.send(peers, to, it));
     }
 }
