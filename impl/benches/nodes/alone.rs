@@ -18,12 +18,19 @@ const CONFIGURATIONS: [Configuration; 3] = [
         title: "Single leader, asynchronous",
         protocol: "single-leader",
         policies: "ack = \"async\"\nread = \"token\"",
+        replicas: 3,
     },
-    Configuration { title: "Home regions", protocol: "multi-leader/home-region", policies: "" },
+    Configuration {
+        title: "Home regions",
+        protocol: "multi-leader/home-region",
+        policies: "",
+        replicas: 3,
+    },
     Configuration {
         title: "Convergent",
         protocol: "multi-leader/convergent",
         policies: "register = \"hybrid-clock\"",
+        replicas: 3,
     },
 ];
 

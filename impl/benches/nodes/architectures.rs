@@ -14,9 +14,13 @@ use crate::systems::{Configuration, Running, System};
 
 /// The rows of the table of designs that have three replicas.
 pub(crate) fn rows() -> impl Iterator<Item = Configuration> {
-    designs::all().into_iter().filter(|it| it.settings.replicas == 3).map(|it| {
+    all_rows().filter(|it| it.replicas == 3)
+}
+
+pub(crate) fn all_rows() -> impl Iterator<Item = Configuration> {
+    designs::all().into_iter().map(|it| {
         let (protocol, policies) = (it.settings.protocol.leak(), it.settings.policies.leak());
-        Configuration { title: it.title, protocol, policies }
+        Configuration { title: it.title, protocol, policies, replicas: it.settings.replicas.into() }
     })
 }
 
@@ -35,8 +39,12 @@ fn configurations() -> Vec<Configuration> {
             "certificate = \"reads-and-writes\"\nsnapshot = \"barrier\"",
         ),
     ];
-    let variants =
-        variants.map(|(title, protocol, policies)| Configuration { title, protocol, policies });
+    let variants = variants.map(|(title, protocol, policies)| Configuration {
+        title,
+        protocol,
+        policies,
+        replicas: 3,
+    });
     rows().chain(variants).collect()
 }
 

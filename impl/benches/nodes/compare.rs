@@ -1,9 +1,9 @@
-//! Throughput of writes, compared with etcd and Redis.
+//! Throughput of writes, compared with etcd, Redis and RedisRaft.
 //!
 //! Systems take turns in several rounds, each in an empty folder of the same disk, so that other
 //! load on the machine affects all of them. Ratios are between neighbours of one round.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
@@ -34,6 +34,9 @@ pub(crate) struct Compare {
     /// The number of concurrent clients.
     #[arg(long, value_name = "NUMBER", default_value_t = 64, value_parser = clap::value_parser!(u16).range(1..))]
     clients: u16,
+    /// Compares with RedisRaft too, whose module is this file. It needs Redis 7.2.
+    #[arg(long, value_name = "FILE")]
+    redisraft: Option<PathBuf>,
 }
 
 /// The result of one turn.
@@ -49,20 +52,22 @@ struct Turn {
 
 impl Compare {
     pub(crate) fn run(&self, folder: &Path) -> Result<String, String> {
-        let programs = SYSTEMS.iter().filter_map(|system| system.program());
+        let module = self.redisraft.clone().map(|it| System::RedisRaft(it.leak()));
+        let systems = Vec::from_iter(SYSTEMS.into_iter().chain(module));
+        let programs = systems.iter().filter_map(|system| system.program());
         for (program, package) in programs.chain([("redis-benchmark", "redis-tools")]) {
             is_installed(program, package)?;
         }
-        let mut turns: Vec<Vec<Turn>> = SYSTEMS.iter().map(|_| Vec::new()).collect();
+        let mut turns: Vec<Vec<Turn>> = systems.iter().map(|_| Vec::new()).collect();
         for round in 1..=self.rounds {
-            for (system, turns) in SYSTEMS.iter().zip(&mut turns) {
+            for (system, turns) in systems.iter().zip(&mut turns) {
                 eprint!("round {round}: {} ...", system.title());
                 let turn = self.turn(&system.start(&folder.join("system"))?, *system)?;
                 eprintln!(" {:.0} writes a second", turn.per_second);
                 turns.push(turn);
             }
         }
-        Ok(self.told(&turns))
+        Ok(self.told(&systems, &turns))
     }
 
     fn turn(&self, running: &Running, system: System) -> Result<Turn, String> {
@@ -77,7 +82,9 @@ impl Compare {
         }
         let benchmarked = match system {
             System::Etcd => None,
-            System::Holdfast(_) | System::Redis => Some(benchmark(address.port(), &written, self)?),
+            System::Holdfast(_) | System::Redis | System::RedisRaft(_) => {
+                Some(benchmark(address.port(), &written, self)?)
+            }
         };
         Ok(Turn {
             per_second: written.per_second(),
@@ -88,7 +95,7 @@ impl Compare {
         })
     }
 
-    fn told(&self, turns: &[Vec<Turn>]) -> String {
+    fn told(&self, systems: &[System], turns: &[Vec<Turn>]) -> String {
         let mut table = Table::new([
             "",
             "writes/s",
@@ -97,7 +104,7 @@ impl Compare {
             "processor µs/write",
             "redis-benchmark, SET/s",
         ]);
-        for (system, turns) in SYSTEMS.iter().zip(turns) {
+        for (system, turns) in systems.iter().zip(turns) {
             let benchmarked: Option<Vec<_>> = turns.iter().map(|turn| turn.benchmarked).collect();
             table.row([
                 system.title().to_owned(),
@@ -108,9 +115,10 @@ impl Compare {
                 benchmarked.map_or("-".to_owned(), |all| spread(all.into_iter(), 0)),
             ]);
         }
+        let optional = systems[SYSTEMS.len()..].iter().map(|it| (MAJORITY, *it));
         let mut ratios = Table::new(["ratio of writes/s", "this load", "redis-benchmark"]);
-        for (ours, theirs) in RATIOS {
-            let of = |system| SYSTEMS.iter().position(|known| *known == system).unwrap_or(0);
+        for (ours, theirs) in RATIOS.into_iter().chain(optional) {
+            let of = |system| systems.iter().position(|known| *known == system).unwrap_or(0);
             let pairs = || turns[of(ours)].iter().zip(&turns[of(theirs)]);
             let found = pairs().map(|(ours, theirs)| ours.per_second / theirs.per_second);
             let benchmarked: Option<Vec<_>> = pairs()
@@ -146,7 +154,7 @@ pub(crate) fn is_installed(program: &str, package: &str) -> Result<(), String> {
 
 /// Throughput by `redis-benchmark`, with as many requests as the load before suggests for a turn.
 fn benchmark(port: u16, before: &Written, compare: &Compare) -> Result<f64, String> {
-    let Compare { rounds: _, seconds, clients } = *compare;
+    let Compare { seconds, clients, .. } = *compare;
     let requests = (before.per_second() * seconds as f64).max(1_000.0) as u64;
     let output = Command::new("redis-benchmark")
         .args(["-p", &port.to_string(), "-c", &clients.to_string(), "-d", &VALUE.to_string()])

@@ -1,5 +1,6 @@
 //! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or
-//! `architectures`, `alone`, `locks`, `memory`, `restart`, `sites`, `sizes`, `staleness`.
+//! `architectures`, `alone`, `locks`, `memory`, `restart`, `round-trips`, `sites`, `sizes`,
+//! `staleness`.
 //!
 //! `--write` puts the table into the manual, and the counts of stale reads into
 //! `checks/recorded/staleness.json`.
@@ -12,9 +13,11 @@ mod load;
 mod lockers;
 mod locks;
 mod memory;
+mod relays;
 mod report;
 mod resp;
 mod restart;
+mod round_trips;
 mod sites;
 mod sizes;
 mod speaker;
@@ -42,7 +45,7 @@ struct CommandLine {
 
 #[derive(Debug, Subcommand)]
 enum Measure {
-    /// Compares throughput with etcd and Redis, under the same load.
+    /// Compares throughput with etcd, Redis and RedisRaft, under the same load.
     Compare(compare::Compare),
     /// Measures throughput of each architecture, with clients at all nodes.
     Architectures(architectures::Architectures),
@@ -54,6 +57,8 @@ enum Measure {
     Memory(memory::Memory),
     /// Measures the time from a crash of all replicas to the next acknowledged write.
     Restart(restart::Restart),
+    /// Counts the round trips of commands and pipelines for each design, over links of 10 ms.
+    RoundTrips,
     /// Measures the latency of a write for each design, with delays between three sites.
     Sites,
     /// Compares the time of each command at its largest size with that at a tenth of it.
@@ -78,6 +83,7 @@ fn main() -> ExitCode {
         Measure::Locks(locks) => told("locks", locks.run(&folder)),
         Measure::Memory(memory) => told("memory", memory.run(&folder)),
         Measure::Restart(restart) => told("restart", restart.run(&folder)),
+        Measure::RoundTrips => told("round-trips", round_trips::run(&folder)),
         Measure::Sites => told("sites", sites::run(&folder)),
         Measure::Sizes => told("sizes", sizes::run(&folder)),
         Measure::Staleness(staleness) => staleness.run().and_then(|counts| {

@@ -1,4 +1,8 @@
-//! A Redis client for `SET` and `GET`, with one request at a time.
+//! Redis clients: one for loads of `SET` and `GET`, and one that waits for any commands.
+
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::time::Duration;
 
 use crate::speaker::{Heard, Speaker};
 
@@ -50,6 +54,43 @@ impl Speaker for Resp {
             return Ok(Heard::Nothing);
         }
         Err(format!("{:?} was answered {:?}", self.command, String::from_utf8_lossy(&answer)))
+    }
+}
+
+/// A connection that blocks.
+pub(crate) struct Connection(BufReader<TcpStream>);
+
+impl Connection {
+    pub(crate) fn open(address: SocketAddr) -> io::Result<Self> {
+        let stream = TcpStream::connect(address)?;
+        stream.set_nodelay(true)?;
+        stream.set_read_timeout(Some(Duration::from_secs(30)))?;
+        Ok(Self(BufReader::new(stream)))
+    }
+
+    /// Sends a pipeline, and returns each answer as text.
+    pub(crate) fn ask<S: AsRef<str>>(&mut self, commands: &[&[S]]) -> io::Result<Vec<String>> {
+        let mut out = Vec::new();
+        for words in commands {
+            encode(&Vec::from_iter(words.iter().map(|it| it.as_ref().as_bytes())), &mut out);
+        }
+        self.0.get_mut().write_all(&out)?;
+        commands.iter().map(|_| self.answer()).collect()
+    }
+
+    fn answer(&mut self) -> io::Result<String> {
+        let mut text = String::new();
+        if self.0.read_line(&mut text)? == 0 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        match (text.as_bytes()[0], text[1..].trim_end().parse::<u64>()) {
+            (b'$', Ok(length)) => _ = self.0.by_ref().take(length + 2).read_to_string(&mut text)?,
+            (b'*', Ok(count)) => {
+                (0..count).try_for_each(|_| self.answer().map(|it| text += &it))?
+            }
+            _ => {}
+        }
+        Ok(text)
     }
 }
 

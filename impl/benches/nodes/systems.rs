@@ -10,19 +10,21 @@ use std::time::{Duration, Instant};
 use holdfast_node::config::Keys;
 
 use crate::load::{Keys as Written, Spoken, Writes, load};
-use crate::resp::Command as Asked;
+use crate::resp::{Command as Asked, Connection};
 
 /// The time limit for a system's first answer.
 const READY_WITHIN: Duration = Duration::from_secs(60);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum System {
-    /// Three nodes of this build.
+    /// Nodes of this build.
     Holdfast(Configuration),
     /// Three nodes of etcd.
     Etcd,
     /// A Redis server that syncs once a second.
     Redis,
+    /// Three Redis servers with the module RedisRaft, which is at this path.
+    RedisRaft(&'static Path),
 }
 
 /// A configuration of nodes.
@@ -34,6 +36,7 @@ pub(crate) struct Configuration {
     pub(crate) protocol: &'static str,
     /// The policies in the cluster file.
     pub(crate) policies: &'static str,
+    pub(crate) replicas: usize,
 }
 
 /// A majority syncs before an acknowledgement.
@@ -41,6 +44,7 @@ pub(crate) const MAJORITY: System = System::Holdfast(Configuration {
     title: "Holdfast, synced by a majority",
     protocol: "single-leader",
     policies: "",
+    replicas: 3,
 });
 
 /// Only the leader syncs before an acknowledgement.
@@ -48,6 +52,7 @@ pub(crate) const ASYNCHRONOUS: System = System::Holdfast(Configuration {
     title: "Holdfast, synced by the leader",
     protocol: "single-leader",
     policies: "ack = \"async\"",
+    replicas: 3,
 });
 
 /// No node syncs before an acknowledgement: each syncs once a second.
@@ -55,6 +60,7 @@ pub(crate) const LAZY: System = System::Holdfast(Configuration {
     title: "Holdfast, asynchronous, synced each second",
     protocol: "single-leader",
     policies: "ack = \"async\"\npersistence = \"lazy\"",
+    replicas: 3,
 });
 
 impl System {
@@ -64,6 +70,7 @@ impl System {
             Self::Holdfast(configuration) => configuration.title,
             Self::Etcd => "etcd, three nodes",
             Self::Redis => "redis-server, synced each second",
+            Self::RedisRaft(_) => "RedisRaft, three nodes",
         }
     }
 
@@ -72,14 +79,14 @@ impl System {
         match self {
             Self::Holdfast(_) => None,
             Self::Etcd => Some(("etcd", "etcd-server")),
-            Self::Redis => Some(("redis-server", "redis-server")),
+            Self::Redis | Self::RedisRaft(_) => Some(("redis-server", "redis-server")),
         }
     }
 
     /// The protocol of the system's clients.
     pub(crate) const fn spoken(self) -> Spoken {
         match self {
-            Self::Holdfast(_) | Self::Redis => Spoken::Resp(Asked::Set),
+            Self::Holdfast(_) | Self::Redis | Self::RedisRaft(_) => Spoken::Resp(Asked::Set),
             Self::Etcd => Spoken::Grpc,
         }
     }
@@ -103,6 +110,7 @@ impl System {
             Self::Holdfast(configuration) => running.start_nodes(configuration, network),
             Self::Etcd => running.start_etcd(),
             Self::Redis => running.start_redis(),
+            Self::RedisRaft(module) => running.start_redis_raft(module),
         }
         .map_err(failed)?;
         running.await_writes()?;
@@ -148,6 +156,11 @@ impl Running {
         first.ok_or_else(|| format!("{}: there is no leader", self.system.title()))
     }
 
+    /// The cluster file of a node.
+    pub(crate) fn cluster_file(&self, node: usize) -> PathBuf {
+        self.folder.join(format!("cluster-{node}.toml"))
+    }
+
     /// The resident memory of each process, in bytes.
     pub(crate) fn memory(&self) -> Vec<u64> {
         self.processes.iter().map(|process| resident(process.id()).unwrap_or_default()).collect()
@@ -165,14 +178,14 @@ impl Running {
     }
 
     fn start_nodes(&mut self, of: Configuration, network: &dyn Network) -> std::io::Result<()> {
-        let Configuration { title: _, protocol, policies } = of;
+        let Configuration { title: _, protocol, policies, replicas } = of;
         Keys::generate(&self.folder.join("cluster.key"))?;
         let (mut free, mut ends) = (FreePorts::default(), Vec::new());
-        for _ in 0..3 {
+        for _ in 0..replicas {
             ends.push([free.udp()?, free.udp()?]);
             self.addresses.push(free.tcp()?);
         }
-        for own in 0..3 {
+        for own in 0..replicas {
             let mut text =
                 format!("name = \"measured\"\nprotocol = \"{protocol}\"\nkey = \"cluster.key\"\n");
             for (id, resp) in self.addresses.iter().enumerate() {
@@ -190,19 +203,19 @@ impl Running {
             // As long as packets on loopback, which the other systems use through TCP.
             let _ = write!(text, "\n[limits]\ndatagram = 16_384\n");
             let _ = write!(text, "\n[policies]\n{policies}\n");
-            std::fs::write(self.folder.join(format!("cluster-{own}.toml")), text)?;
+            std::fs::write(self.cluster_file(own), text)?;
         }
         drop(free);
         self.spawn_nodes()
     }
 
     fn spawn_nodes(&mut self) -> std::io::Result<()> {
-        for id in 0..3 {
+        for id in 0..self.addresses.len() {
             let data = self.folder.join(format!("replica-{id}"));
             let mut command = Command::new(env!("CARGO_BIN_EXE_node"));
             command
                 .arg("--cluster")
-                .arg(self.folder.join(format!("cluster-{id}.toml")))
+                .arg(self.cluster_file(id))
                 .args((!data.exists()).then_some("--new"))
                 .args(["--replica", &id.to_string(), "--stop-with-input", "--data"])
                 .arg(data)
@@ -254,6 +267,30 @@ impl Running {
             .args(["--loglevel", "warning"]);
         self.addresses.push(address);
         self.spawn_quietly(command, "redis")
+    }
+
+    /// Its defaults sync each write at a majority. Only the first server, which leads, gets load.
+    fn start_redis_raft(&mut self, module: &Path) -> std::io::Result<()> {
+        let mut free = FreePorts::default();
+        let servers = [free.tcp()?, free.tcp()?, free.tcp()?];
+        drop(free);
+        let (module, first) = (module.canonicalize()?, servers[0].to_string());
+        for (id, address) in servers.into_iter().enumerate() {
+            let (name, port) = (format!("raft-{id}"), address.port().to_string());
+            std::fs::create_dir(self.folder.join(&name))?;
+            let mut command = Command::new("redis-server");
+            command
+                .args(["--port", &port, "--bind", &address.ip().to_string(), "--dir"])
+                .arg(self.folder.join(&name))
+                .arg("--loadmodule")
+                .arg(&module)
+                .args(["--raft.addr", &address.to_string()]);
+            self.spawn_quietly(command, &name)?;
+            let words = if id == 0 { &["INIT"][..] } else { &["JOIN", &first] };
+            await_answer(address, &[&["RAFT.CLUSTER"], words].concat(), "OK")?;
+        }
+        self.addresses.push(servers[0]);
+        await_answer(servers[0], &["INFO", "raft"], "num_voting_nodes:3")
     }
 
     /// Starts a program with its output in a file of the folder.
@@ -321,6 +358,21 @@ impl FreePorts {
         let address = listener.local_addr();
         self.tcp.push(listener);
         address
+    }
+}
+
+/// Repeats a command until its answer contains `wanted`.
+fn await_answer(address: SocketAddr, words: &[&str], wanted: &str) -> std::io::Result<()> {
+    let until = Instant::now() + READY_WITHIN;
+    loop {
+        match Connection::open(address).and_then(|mut it| it.ask(&[words])) {
+            Ok(answers) if answers[0].contains(wanted) => return Ok(()),
+            last if Instant::now() > until => {
+                let text = format!("{words:?} gives {last:?}. RedisRaft needs Redis 7.2");
+                return Err(std::io::Error::other(text));
+            }
+            Ok(_) | Err(_) => std::thread::sleep(Duration::from_millis(200)),
+        }
     }
 }
 
