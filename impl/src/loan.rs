@@ -83,3 +83,49 @@ impl Loan {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A loop that counts the rounds of its borrower.
+    struct Counting(u32);
+
+    impl Loop for Counting {
+        fn enter(&mut self, _: bool) {
+            self.0 += 1;
+        }
+
+        fn leave(&mut self) -> Duration {
+            Duration::ZERO
+        }
+    }
+
+    const HOUR: Duration = Duration::from_secs(3_600);
+
+    /// Lends a loop to a gateway that runs one round, and then stays away for good although it has
+    /// promised to be back within `promised`.
+    fn rounds_of_a_stuck_gateway(promised: Duration, is_needed: fn(&Counting) -> bool) -> u32 {
+        let loan = Loan::default();
+        loan.terms().until = Some(Instant::now() + HOUR);
+        let gateway = || {
+            let mut terms = loan.terms();
+            terms.lent.as_mut().expect("it is lent").enter(true);
+            terms.until = Some(Instant::now() + promised);
+        };
+        let back = loan.lend(Box::new(Counting(0)), gateway, is_needed);
+        assert!(loan.terms().lent.is_none());
+        back.0
+    }
+
+    #[test]
+    fn the_loop_comes_back_from_a_gateway_that_is_late_and_when_it_is_needed() {
+        assert_eq!(rounds_of_a_stuck_gateway(GRACE, |_| false), 1);
+        assert_eq!(rounds_of_a_stuck_gateway(HOUR, |it| it.0 > 0), 1);
+    }
+
+    #[test]
+    fn a_gateway_that_does_not_ask_gets_no_loop() {
+        Loan::default().lend(Box::new(Counting(0)), || panic!("it is lent"), |_| false);
+    }
+}

@@ -7,6 +7,7 @@ mod drills;
 mod healthy;
 mod lag;
 mod outage;
+mod reads;
 mod steady;
 mod transfers;
 
