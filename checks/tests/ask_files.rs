@@ -12,7 +12,7 @@ use proptest::test_runner::{Config, RngSeed, TestRunner};
 use serde_json::Value;
 
 use crate::support::binary::{command, ran};
-use crate::support::sample::{few, part, some, turn};
+use crate::support::sample::{few, part, several, turn};
 
 const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/configurations");
 
@@ -87,7 +87,7 @@ fn samples() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_file_loses_writes_or_leads_to_a_command_that_is_refused_until_it_is_filled_in() {
-    for (first, second, words) in some(samples(), USUALLY_ASKED) {
+    for (first, second, words) in several(samples(), USUALLY_ASKED) {
         let answer = ask(Path::new(SAMPLES), &words);
         assert!(answer.word == first && first != "yes", "{words:?}: {}", answer.text);
         let causes = ["Because of ", "No line of the files prevents it"];

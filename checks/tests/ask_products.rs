@@ -12,7 +12,7 @@ use holdfast_products::answers::{self, Known};
 use holdfast_products::{Chosen, PRODUCTS, Product, find};
 
 use crate::support::binary::check;
-use crate::support::sample::some;
+use crate::support::sample::several;
 
 /// The number of known answers that a usual run compares.
 const USUALLY_ASKED: usize = 10;
@@ -53,7 +53,7 @@ fn translated<'a>(families: &'a [Family], known: &Known) -> (&'a Family, ArgMatc
 fn what_is_known_of_a_product_is_decided_so() {
     let families = families();
     let mut wrong = Vec::new();
-    for known in some(answers::all(), USUALLY_ASKED) {
+    for known in several(answers::all(), USUALLY_ASKED) {
         let (family, flags) = translated(&families, known);
         let configuration = (family.read)(&flags).expect(known.product);
         let mut decision =

@@ -33,6 +33,11 @@ pub(crate) fn some<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> 
     if IS_WHOLE { all.into_iter().collect() } else { few(all, count) }
 }
 
+/// `count` of these slow cases, twice as many with `long-tests`, or all if `WHOLE` is set.
+pub(crate) fn several<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> {
+    few(all, if IS_WHOLE { 2 * count } else { count })
+}
+
 /// Samples `count` slow cases, or takes all if `WHOLE` is set.
 pub(crate) fn few<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> {
     let mut all: Vec<_> = all.into_iter().enumerate().collect();
