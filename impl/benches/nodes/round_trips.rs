@@ -38,8 +38,8 @@ pub(crate) fn run(folder: &Path) -> Result<String, String> {
     Ok(format!(
         "Times in round trips of {ROUND_TRIP} ms between any two nodes, for one client at the first \
          node; the least of {TRIES} tries. A long value has {LONG} bytes. Pipelines name different \
-         keys. The times of `kv` include its start. The last column has the slowest command on one \
-         short key. All on one machine: {}.\n\n{table}",
+         keys. The times of `kv` include its start. The last column has the slowest command on a \
+         key of its own, which is absent for reads. All on one machine: {}.\n\n{table}",
         machine(),
     ))
 }

@@ -219,7 +219,7 @@ impl Running {
                 .args((!data.exists()).then_some("--new"))
                 .args(["--replica", &id.to_string(), "--stop-with-input", "--data"])
                 .arg(data)
-                .env("RUST_LOG", "warn")
+                .env("RUST_LOG", "warn,holdfast_node::gateway::unsupported=off")
                 .stdin(Stdio::piped());
             self.processes.push(command.spawn()?);
         }

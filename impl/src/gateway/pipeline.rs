@@ -31,7 +31,10 @@ use crate::redis::command::{
 pub(super) use reads::ReadOrder;
 
 /// The maximum number of unanswered commands of a connection.
-pub(super) const MOST_COMMANDS: usize = 256;
+pub(super) const MOST_COMMANDS: usize = 512;
+
+/// The number of them that may run concurrently in any case. Only reads may be more.
+const RUNNING: usize = 128;
 
 /// The maximum number of keys in the commands that run concurrently. A command with more keys runs
 /// by itself.
@@ -40,9 +43,8 @@ const MOST_KEYS: usize = 2048;
 /// The size of a connection's own output buffer. It may also use a buffer that all share.
 pub(super) const OWN_OUTPUT: usize = 1 << 20;
 
-/// The longest response that is made before its turn, in bytes: a whole pipeline of them takes a
-/// MiB.
-const SHORT: usize = OWN_OUTPUT / MOST_COMMANDS;
+/// The longest response that is made before its turn, in bytes: [`RUNNING`] of them take a MiB.
+const SHORT: usize = OWN_OUTPUT / RUNNING;
 
 /// The name of the command `WATCH`.
 const WATCH: &str = "watch";
@@ -76,6 +78,8 @@ pub(super) struct Pipeline {
     settled: usize,
     settled_mark: u64,
     pub(super) read_order: ReadOrder,
+    /// Whether the node has so many operations under way that only [`RUNNING`] reads overlap.
+    pub(super) is_crowded: bool,
     /// By how much fewer reads overlap, because their keys keep changing.
     narrowing: usize,
     /// Whether a command has failed since the last success. Then all reads overlap, so that a dead
@@ -244,7 +248,7 @@ impl Pipeline {
     /// The response to the first command, if it is finished.
     pub(super) fn pop(&mut self) -> Option<(Response, Ending)> {
         self.settle();
-        let entry = self.entries.pop_front()?;
+        let entry = self.entries.pop_front_if(|_| self.settled > 0)?;
         let Stage::Answered(response, ending) = entry.stage else {
             self.entries.push_front(entry);
             return None;
@@ -258,6 +262,7 @@ impl Pipeline {
     /// Starts the next command that may start.
     pub(super) fn start(&mut self, now: Instant) -> Option<Start> {
         self.settle();
+        self.read_again();
         let at = self.next_start()?;
         let place = Place(self.first + at as u64);
         let Entry { name, stage, reserved, again, overlaps, marks, found, revealed, .. } =
@@ -326,10 +331,13 @@ impl Pipeline {
             | Plan::Look(_)
             | Plan::Wait(_) => return (at == 0).then_some(at),
         };
-        let waits = at >= self.settled + self.window() || self.is_tight;
+        let waits = match footprint.is_update() {
+            true => at >= RUNNING,
+            false => at >= self.settled + self.window() || self.is_tight,
+        };
         if at == 0 {
             return Some(at);
-        } else if waits && !footprint.is_update() || self.entries[at].keys > MOST_KEYS {
+        } else if waits || self.entries[at].keys > MOST_KEYS {
             return None;
         }
         let may_overlap = footprint.overlapping();
@@ -449,7 +457,7 @@ impl Pipeline {
     /// client to read.
     pub(super) fn since(&mut self, place: Place, has_waited: bool, now: Instant) -> Instant {
         let Some(Stage::Running(running)) = self.stage(place) else { return now };
-        if has_waited || running.task.keys() > MOST_COMMANDS {
+        if has_waited || running.task.keys() > RUNNING {
             running.since = now;
         }
         running.since

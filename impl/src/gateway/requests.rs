@@ -26,6 +26,7 @@ use super::mailbox::{Letter, Mailbox};
 use super::native::Native;
 use super::shared_reads::SharedReads;
 use super::wanted::{Finished, Owner, Wanted, changes};
+use crate::bounds::OWN_CLIENTS;
 use crate::hosted::{Coordination, Found, Versioning};
 use crate::native::{Attempts, Body, Failure, Next, Numbers, Way, fits_within};
 use crate::redis::command::{Answered, Updated, longest_in};
@@ -166,6 +167,11 @@ impl Requests {
         for slot in &mut self.slots {
             slot.numbers = Numbers::new(slot.numbers.client(), RequestId(0), 0);
         }
+    }
+
+    /// Whether a quarter of the client ids are in use.
+    pub(super) fn is_crowded(&self) -> bool {
+        self.slots.len() - self.free.len() >= OWN_CLIENTS as usize / 4
     }
 
     /// Wakes the driver if at least `enough` operations wait for it.
@@ -566,16 +572,7 @@ impl Requests {
 
     fn fail(&mut self, owner: Owner, failure: Failure) {
         self.counters.count(Counter::Failures);
-        let (answered, seen) = (Err(failure), Token::default());
-        self.finished.push(Finished {
-            owner,
-            answered,
-            seen,
-            shown: None,
-            found: None,
-            updated: None,
-            written: None,
-        });
+        self.finished.push(Finished::failed(owner, failure));
     }
 
     /// Retries operations, lets others time out, and gives free client ids to waiting ones.

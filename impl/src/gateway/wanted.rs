@@ -6,6 +6,7 @@ use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, Terms, Token
 
 use super::pipeline::Place;
 use crate::hosted::Found;
+use crate::native::Failure;
 use crate::redis::command::{Answered, Updated};
 
 /// The origin of an operation: its connection, command and index.
@@ -48,6 +49,14 @@ pub(super) struct Finished {
     pub(super) updated: Option<Updated>,
     /// The key that such an update has changed, if it names one.
     pub(super) written: Option<Key>,
+}
+
+impl Finished {
+    /// An operation that has failed before it was sent.
+    pub(super) fn failed(owner: Owner, failure: Failure) -> Self {
+        let (answered, seen) = (Err(failure), Token::default());
+        Self { owner, answered, seen, shown: None, found: None, updated: None, written: None }
+    }
 }
 
 /// An operation to execute.

@@ -210,6 +210,7 @@ impl Work {
     ) -> bool {
         let mut begun = false;
         connection.pipeline.read_order = self.read_order();
+        connection.pipeline.is_crowded = self.requests.is_crowded();
         if let Some((key, since)) = connection.pipeline.timed_out.take()
             && now > since + self.config.deadline / 4
         {

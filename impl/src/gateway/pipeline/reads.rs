@@ -11,7 +11,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::{Entry, MOST_COMMANDS, Pipeline, Place, Stage};
+use super::{Entry, MOST_COMMANDS, Pipeline, Place, RUNNING, Stage};
 use crate::gateway::Config;
 use crate::hosted::{Coordination, Found};
 
@@ -69,13 +69,14 @@ impl Pipeline {
     }
 
     /// The number of reads that may be under way, from the first that is not final.
-    pub(super) const fn window(&self) -> usize {
-        match self.read_order {
-            _ if self.is_failing => MOST_COMMANDS,
-            ReadOrder::Position | ReadOrder::Token | ReadOrder::Arrival => MOST_COMMANDS,
-            ReadOrder::Version => MOST_COMMANDS - self.narrowing,
-            ReadOrder::Serial => 1,
-        }
+    pub(super) fn window(&self) -> usize {
+        let widest = match self.read_order {
+            ReadOrder::Version if !self.is_failing => MOST_COMMANDS - self.narrowing,
+            ReadOrder::Serial if !self.is_failing => 1,
+            // One pass needs fewer round trips, and each start looks at all earlier reads.
+            _ => MOST_COMMANDS / 2,
+        };
+        if self.is_crowded { widest.min(RUNNING) } else { widest }
     }
 
     /// Notes that an operation of a command has failed. Its response shows no state, and is final.
@@ -118,14 +119,14 @@ impl Pipeline {
                 self.settled_mark = end;
             }
         }
-        if is_versioned {
-            self.read_again();
-        }
     }
 
     /// Repeats the reads that were sent too early, as far as all earlier ones have had an answer.
     /// A read that runs again is expected to find the same version.
-    fn read_again(&mut self) {
+    pub(super) fn read_again(&mut self) {
+        if self.read_order != ReadOrder::Version {
+            return;
+        }
         let (mut mark, window) = (self.settled_mark, self.window());
         for entry in self.entries.iter_mut().skip(self.settled).take(window) {
             if entry.is_below(mark) {
