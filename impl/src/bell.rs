@@ -35,8 +35,8 @@ impl Bell {
         let _ = self.waker.wake();
     }
 
-    /// Lets the bell wake nobody, until the next call of [`Self::take`]. Returns whether it has
-    /// rung since the last call of either.
+    /// Stops the wake-ups until the next call of [`Self::take`]. Returns whether the bell has rung
+    /// since the last call of either method.
     pub(crate) fn mute(&self) -> bool {
         self.state.swap(MUTED, Ordering::AcqRel) == RUNG
     }

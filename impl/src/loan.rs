@@ -71,7 +71,11 @@ impl Loan {
                 Ok(terms) => terms,
                 // The gateway is running the loop.
                 Err(TryLockError::WouldBlock) => continue,
-                Err(TryLockError::Poisoned(_)) => self.terms(),
+                Err(TryLockError::Poisoned(poisoned)) => {
+                    // Dropping the loop frees the node's folder and port.
+                    poisoned.into_inner().lent = None;
+                    panic!("the event loop has panicked on the gateway's thread");
+                }
             };
             let has_ended = !terms.hold_at(Instant::now());
             let is_due = |it: &mut Box<dyn Loop>| {
@@ -122,6 +126,19 @@ mod tests {
     fn the_loop_comes_back_from_a_gateway_that_is_late_and_when_it_is_needed() {
         assert_eq!(rounds_of_a_stuck_gateway(GRACE, |_| false), 1);
         assert_eq!(rounds_of_a_stuck_gateway(HOUR, |it| it.0 > 0), 1);
+    }
+
+    #[test]
+    #[should_panic = "has panicked on the gateway's thread"]
+    fn a_panic_in_a_borrowed_round_ends_the_lender_too() {
+        let loan = Loan::default();
+        loan.terms().until = Some(Instant::now() + HOUR);
+        let round = || {
+            let _terms = loan.terms();
+            panic!("a step fails");
+        };
+        let gateway = || assert!(std::thread::scope(|it| it.spawn(round).join().is_err()));
+        loan.lend(Box::new(Counting(0)), gateway, |_| false);
     }
 
     #[test]
