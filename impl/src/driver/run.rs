@@ -120,8 +120,8 @@ impl Sockets {
         poll.registry().register(&mut peers, PEERS, Interest::READABLE)?;
         let bell = Arc::new(Bell::new(poll.registry(), SUBMISSIONS)?);
         let (events, addresses) = (Events::with_capacity(16), Arc::new(Mutex::new(addresses)));
-        let (arriving, (leaving, failures)) = (Arriving::at(&peers), Default::default());
-        let peers = Udp::new(peers);
+        let (arriving, leaving) = (Arriving::at(&peers), Leaving::at(&peers));
+        let (peers, failures) = (Udp::new(peers), Failures::default());
         Ok(Self {
             poll,
             peers,

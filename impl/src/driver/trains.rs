@@ -20,14 +20,20 @@ const MOST_BYTES: usize = 60_000;
 const LONGEST: usize = 65_536;
 
 /// Datagrams that wait for further ones.
-#[derive(Default)]
 pub(super) struct Leaving {
+    /// The most datagrams in a train.
+    most: usize,
     bytes: Vec<u8>,
     /// Their address and the length of each, if there are any.
     kind: Option<(SocketAddr, usize)>,
 }
 
 impl Leaving {
+    pub(super) fn at(socket: &UdpSocket) -> Self {
+        let most = if kernel::sends_trains(socket) { MOST_DATAGRAMS } else { 1 };
+        Self { most, bytes: Vec::new(), kind: None }
+    }
+
     /// Adds a datagram. `alone` sends one that goes in no train, and deals with its errors.
     pub(super) fn add(
         &mut self,
@@ -38,7 +44,7 @@ impl Leaving {
         let fits = |(address, length): (SocketAddr, usize)| {
             address == to
                 && datagram.len() <= length
-                && self.bytes.len() + datagram.len() <= MOST_BYTES.min(MOST_DATAGRAMS * length)
+                && self.bytes.len() + datagram.len() <= MOST_BYTES.min(self.most * length)
         };
         if !self.kind.is_some_and(fits) {
             self.flush(socket, &mut alone);
@@ -95,8 +101,8 @@ mod kernel {
 
     use mio::net::UdpSocket;
     use nix::sys::socket::{
-        ControlMessage, ControlMessageOwned, MsgFlags, SockaddrStorage, recvmsg, sendmsg,
-        setsockopt, sockopt,
+        ControlMessage, ControlMessageOwned, MsgFlags, SockaddrStorage, getsockopt, recvmsg,
+        sendmsg, setsockopt, sockopt,
     };
 
     pub(super) fn send(
@@ -108,6 +114,11 @@ mod kernel {
         let (each, to) = (each as u16, SockaddrStorage::from(to));
         let (all, control) = ([IoSlice::new(all)], [ControlMessage::UdpGsoSegments(&each)]);
         Ok(sendmsg(socket.as_raw_fd(), &all, &control, MsgFlags::empty(), Some(&to))?)
+    }
+
+    /// Before version 4.18, Linux would send a whole train as one datagram.
+    pub(super) fn sends_trains(socket: &UdpSocket) -> bool {
+        getsockopt(socket, sockopt::UdpGsoSegment).is_ok()
     }
 
     pub(super) fn accept_trains(socket: &UdpSocket) {
@@ -138,6 +149,10 @@ mod kernel {
         Err(io::ErrorKind::Unsupported.into())
     }
 
+    pub(super) const fn sends_trains(_: &UdpSocket) -> bool {
+        false
+    }
+
     pub(super) const fn accept_trains(_: &UdpSocket) {}
 
     pub(super) fn receive(
@@ -165,7 +180,7 @@ mod tests {
     /// have left alone.
     fn assert_arrive(datagrams: &[(usize, usize)]) -> usize {
         let (sender, receivers) = (bound(), [bound(), bound()]);
-        let (mut leaving, mut arriving) = (Leaving::default(), Arriving::at(&receivers[0]));
+        let (mut leaving, mut arriving) = (Leaving::at(&sender), Arriving::at(&receivers[0]));
         let mut count = 0;
         let mut alone = |to, datagram: &[u8]| {
             count += 1;
