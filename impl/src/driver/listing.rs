@@ -73,10 +73,10 @@ impl Open {
                 let quorum = self.span.read_quorum.unwrap_or(policy.read_quorum);
                 self.unanswered.len() <= usize::from(policy.copies.saturating_sub(quorum))
             }
-            Sources::Homes { regions, applied } => regions.iter().all(|id| {
-                !self.unanswered.contains(id)
-                    && applied.get(&id).unwrap_or(&0) >= self.made.get(&id).unwrap_or(&0)
-            }),
+            Sources::Homes(applied) => {
+                let has = |(id, made)| applied.get(id).unwrap_or(&0) >= made;
+                self.unanswered.is_empty() && self.made.iter().all(has)
+            }
         }
     }
 
@@ -147,7 +147,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         for (_, open) in Vec::from_iter(complete) {
             match sources {
                 Sources::Quorum(_) => open.finish_quorum(),
-                Sources::Homes { .. } => self.list_own_store(open.lister),
+                Sources::Homes(_) => self.list_own_store(open.lister),
             }
         }
         for (id, open) in self.listings.open.iter_mut().filter(|(_, it)| it.next.0 <= now) {
@@ -177,7 +177,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 open.unanswered = open.unanswered.without(from);
                 open.add(&policy, page);
             }
-            (Paging::Entries(made), Some(open), Some(Sources::Homes { .. })) => {
+            (Paging::Entries(made), Some(open), Some(Sources::Homes(_))) => {
                 open.unanswered = open.unanswered.without(from);
                 open.made.insert(from, made);
             }
@@ -190,7 +190,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     fn own_part(&self, span: &Span) -> Option<Paging> {
         match (self.shown()?, self.machine.sources()?) {
             (Contents::Registers(registers), _) => Some(Paging::Page(page(&registers, span))),
-            (_, Sources::Homes { applied, .. }) => {
+            (_, Sources::Homes(applied)) => {
                 Some(Paging::Entries(applied.get(&self.settings.me).copied().unwrap_or(0)))
             }
             (_, Sources::Quorum(_)) => None,

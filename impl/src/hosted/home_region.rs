@@ -3,8 +3,7 @@
 
 use holdfast_models::multi_leader::convergent::Fork;
 use holdfast_models::multi_leader::home_region::{
-    Change, Disaster, Durable, Entry, HomeRegion, Message, ReadRule, Record, Replica, Stamp, Timer,
-    Told,
+    Change, Durable, Entry, HomeRegion, Message, ReadRule, Record, Replica, Stamp, Timer, Told,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{
@@ -191,14 +190,9 @@ impl Hosted for HomeRegion {
         self.read == ReadRule::Home
     }
 
-    /// Where others take over the keys of a silent region, a list does without that region.
+    /// A suspected region counts too, because reads still go there.
     fn sources(&self, replica: &Replica) -> Option<Sources> {
-        let counts =
-            |id: &ReplicaId| self.disaster == Disaster::Wait || !replica.suspected.contains(*id);
-        self.lists_with_peers().then(|| Sources::Homes {
-            regions: ReplicaSet::first(self.replicas).iter().filter(counts).collect(),
-            applied: replica.durable.applied.clone(),
-        })
+        self.lists_with_peers().then(|| Sources::Homes(replica.durable.applied.clone()))
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_models::leaderless::Leaderless;
-use holdfast_models::vocabulary::{Key, ReplicaId, ReplicaSet};
+use holdfast_models::vocabulary::{Key, ReplicaId};
 use serde::{Deserialize, Serialize};
 
 use super::facts::Contents;
@@ -25,13 +25,8 @@ pub struct Span {
 pub enum Sources {
     /// A read quorum of every key, under this policy.
     Quorum(Leaderless),
-    /// The home regions, of which the replica has to apply every entry.
-    Homes {
-        /// The regions that may be the home of a key.
-        regions: ReplicaSet,
-        /// The number of entries of each region that the replica has applied.
-        applied: BTreeMap<ReplicaId, u64>,
-    },
+    /// All home regions, with the number of entries of each that the replica has applied.
+    Homes(BTreeMap<ReplicaId, u64>),
 }
 
 /// The answer to a listing.
