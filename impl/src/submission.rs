@@ -19,7 +19,9 @@ use holdfast_models::vocabulary::{Author, ClientId, Key, ReplicaId, ReplicaSet, 
 use serde::Serialize;
 
 pub use crate::config::Addresses;
-use crate::hosted::{Contents, Facts, Found, Listed, LogFacts, Observation, Placement, Span};
+use crate::hosted::{
+    Contents, Facts, Found, Lengths, Listed, LogFacts, Observation, Placement, Span,
+};
 use crate::loan::Loan;
 
 /// The maximum number of replies from other replicas that wait for the driver.
@@ -112,6 +114,7 @@ struct Shared {
     directory: RwLock<Vec<Addresses>>,
     status: RwLock<Status>,
     placement: RwLock<Option<Placement>>,
+    lengths: RwLock<Option<Lengths>>,
     /// Whether a transaction that only reads may miss updates that other clients have completed.
     reads_may_lag: AtomicBool,
     is_stopping: AtomicBool,
@@ -166,6 +169,7 @@ impl Submitter {
             directory: RwLock::new(directory),
             status: RwLock::new(status),
             placement: RwLock::default(),
+            lengths: RwLock::default(),
             // That is the safe assumption until the driver has reported.
             reads_may_lag: AtomicBool::new(true),
             is_stopping: AtomicBool::new(false),
@@ -376,6 +380,16 @@ impl Submitter {
 
     pub(crate) fn set_placement(&self, placement: Option<Placement>) {
         *self.shared.placement.write().unwrap_or_else(PoisonError::into_inner) = placement;
+    }
+
+    /// The bytes that a read of `key` will probably transfer, judging by the replica's own copy.
+    pub(crate) fn length(&self, key: &Key) -> usize {
+        let lengths = self.shared.lengths.read().unwrap_or_else(PoisonError::into_inner);
+        lengths.as_ref().map_or(0, |length| length(key))
+    }
+
+    pub(crate) fn set_lengths(&self, lengths: Option<Lengths>) {
+        *self.shared.lengths.write().unwrap_or_else(PoisonError::into_inner) = lengths;
     }
 
     /// The longest datagram that the network between the nodes carries, in bytes.

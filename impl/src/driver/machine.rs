@@ -17,7 +17,9 @@ use holdfast_models::vocabulary::{
 use super::Driver;
 use super::recovery::Recovering;
 use crate::disk::Disk;
-use crate::hosted::{Backlog, Contents, Found, Hosted, Observation, Pace, Placement, Sources};
+use crate::hosted::{
+    Backlog, Contents, Found, Hosted, Lengths, Observation, Pace, Placement, Sources,
+};
 use crate::trace::Tracer;
 
 pub(super) struct Machine<P: Hosted> {
@@ -105,6 +107,10 @@ impl<P: Hosted> Machine<P> {
 
     pub(super) fn own_version(&self, key: &Key) -> Option<Found> {
         self.protocol.own_version(self.me, &self.replica, key)
+    }
+
+    pub(super) fn lengths(&self) -> Option<Lengths> {
+        self.protocol.lengths(&self.replica)
     }
 
     pub(super) fn sources(&self) -> Option<Sources> {

@@ -89,6 +89,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         submitter.set_reads_may_lag(self.machine.reads_may_lag());
         submitter.publish(status.clone());
         submitter.set_placement(self.machine.placement());
+        submitter.set_lengths(self.machine.lengths());
         let (work, counters, messages) = (self.work(), *self.counters(), self.messages());
         let hindrance = self.hindrance(&status);
         submitter.set_ready(hindrance.is_none());

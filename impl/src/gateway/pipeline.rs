@@ -33,7 +33,7 @@ pub(super) use reads::ReadOrder;
 /// The maximum number of unanswered commands of a connection.
 pub(super) const MOST_COMMANDS: usize = 512;
 
-/// The number of them that may run concurrently in any case. Only reads may be more.
+/// The number of them that may run concurrently. Only leaderless reads may be more.
 const RUNNING: usize = 128;
 
 /// The maximum number of keys in the commands that run concurrently. A command with more keys runs
@@ -107,6 +107,8 @@ struct Entry {
     overlaps: bool,
     /// The lowest and the highest mark of its answers.
     marks: Option<RangeInclusive<u64>>,
+    /// The bytes that its reads will probably transfer between replicas.
+    expected: usize,
     /// The versions in its answers, if all are known.
     found: Option<Found>,
     /// The same for its last run, with the mark by which they were current.
@@ -126,6 +128,7 @@ impl Entry {
             again: None,
             overlaps: false,
             marks: None,
+            expected: 0,
             found: None,
             earlier: None,
             revealed: Vec::new(),
@@ -333,7 +336,7 @@ impl Pipeline {
         };
         let waits = match footprint.is_update() {
             true => at >= RUNNING,
-            false => at >= self.settled + self.window() || self.is_tight,
+            false => !self.has_room_for_read(at) || self.is_tight,
         };
         if at == 0 {
             return Some(at);

@@ -361,7 +361,11 @@ impl Work {
         let deadline = Some(connection.pipeline.since(place, false, now) + self.config.deadline);
         match self.read_order() {
             ReadOrder::Token => connection.pipeline.mark(place, seen.0.0),
-            ReadOrder::Version => connection.pipeline.mark(place, self.arrivals),
+            ReadOrder::Version => {
+                let keys = operations.iter().filter_map(Operation::key);
+                connection.pipeline.expect(place, keys.map(|it| self.submitter.length(it)).sum());
+                connection.pipeline.mark(place, self.arrivals);
+            }
             ReadOrder::Serial => connection.pipeline.mark(place, 0),
             ReadOrder::Position | ReadOrder::Arrival => {}
         }

@@ -9,8 +9,8 @@ use holdfast_models::vocabulary::{Key, Refusal, ReplicaId, Request, Version};
 
 use super::observer::Observer;
 use super::{
-    Contents, Coordination, Facts, Found, Hosted, Need, Observation, Placement, RegisterFacts,
-    Service, Sources, Versioning,
+    Contents, Coordination, Facts, Found, Hosted, Lengths, Need, Observation, Placement,
+    RegisterFacts, Service, Sources, Versioning,
 };
 use crate::config::{Patience, Timers};
 
@@ -181,6 +181,14 @@ impl Hosted for Leaderless {
         // Only this rule can replace a value without changing the version.
         let value = cell.map(|it| &it.value).filter(|_| self.ties == TieBreak::Value);
         self.homes(key).contains(me).then(|| Found::of((cell.map(|it| &it.version), value)))
+    }
+
+    fn lengths(&self, replica: &Replica) -> Option<Lengths> {
+        let registers = replica.durable.registers.clone();
+        Some(Box::new(move |key| {
+            let cells = registers.get(key).into_iter().flat_map(|it| &it.cells);
+            cells.flat_map(|it| &it.value).map(|it| it.as_bytes().len()).sum()
+        }))
     }
 
     fn lacks(&self) -> &'static [Need] {

@@ -147,6 +147,11 @@ pub trait Hosted:
         None
     }
 
+    /// The lengths of the replica's values, where each read transfers a value between replicas.
+    fn lengths(&self, _replica: &Self::Replica) -> Option<Lengths> {
+        None
+    }
+
     /// What the protocol cannot do for commands. It may refuse other requests too.
     fn lacks(&self) -> &'static [Need] {
         &[]
@@ -458,6 +463,9 @@ pub trait Hosted:
 
 /// Gives the replicas that are in charge of a key.
 pub(crate) type Placement = Box<dyn Fn(&Key) -> ReplicaSet + Send + Sync>;
+
+/// Gives the number of bytes in the values of a key.
+pub(crate) type Lengths = Box<dyn Fn(&Key) -> usize + Send + Sync>;
 
 /// How the pipelined updates of a connection are made to take effect in order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

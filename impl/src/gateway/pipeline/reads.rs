@@ -15,6 +15,10 @@ use super::{Entry, MOST_COMMANDS, Pipeline, Place, RUNNING, Stage};
 use crate::gateway::Config;
 use crate::hosted::{Coordination, Found};
 
+/// No further leaderless read starts behind so many bytes of values. Otherwise long values would
+/// fill the links until their reads time out.
+const MOST_BYTES: usize = 256 << 10;
+
 /// What the marks of a protocol's answers are.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::gateway) enum ReadOrder {
@@ -68,15 +72,29 @@ impl Pipeline {
         }
     }
 
+    /// Notes the bytes that a command's reads will probably transfer between replicas.
+    pub(in crate::gateway) fn expect(&mut self, place: Place, bytes: usize) {
+        if let Some(entry) = self.index(place).and_then(|at| self.entries.get_mut(at)) {
+            entry.expected = bytes;
+        }
+    }
+
+    /// Whether the entry `at` may read while the earlier ones are not final.
+    pub(super) fn has_room_for_read(&self, at: usize) -> bool {
+        let bytes = || self.entries.range(self.settled..at).map(|it| it.expected).sum::<usize>();
+        at < self.settled + self.window()
+            && (self.read_order != ReadOrder::Version || self.is_failing || bytes() < MOST_BYTES)
+    }
+
     /// The number of reads that may be under way, from the first that is not final.
-    pub(super) fn window(&self) -> usize {
-        let widest = match self.read_order {
-            ReadOrder::Version if !self.is_failing => MOST_COMMANDS - self.narrowing,
-            ReadOrder::Serial if !self.is_failing => 1,
-            // One pass needs fewer round trips, and each start looks at all earlier reads.
-            _ => MOST_COMMANDS / 2,
-        };
-        if self.is_crowded { widest.min(RUNNING) } else { widest }
+    fn window(&self) -> usize {
+        let widest = if self.is_crowded { RUNNING } else { MOST_COMMANDS };
+        match self.read_order {
+            _ if self.is_failing => RUNNING,
+            ReadOrder::Position | ReadOrder::Token | ReadOrder::Arrival => RUNNING,
+            ReadOrder::Version => widest.min(MOST_COMMANDS - self.narrowing),
+            ReadOrder::Serial => 1,
+        }
     }
 
     /// Notes that an operation of a command has failed. Its response shows no state, and is final.

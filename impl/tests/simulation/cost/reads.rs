@@ -14,6 +14,7 @@ use holdfast_node::redis::Response;
 use super::calm;
 use crate::simulation::cluster::Simulation;
 use crate::simulation::commands::words;
+use crate::simulation::link::Capacity;
 use crate::simulation::plan::Plan;
 use crate::simulation::policies::of_design;
 use crate::simulation::subject::{Subject, deployed};
@@ -84,4 +85,22 @@ fn leaderless_reads_never_go_back_while_their_keys_change() {
         seen.dedup();
         assert!(seen.len() > 50, "{}: the keys have hardly changed: {seen:?}", design.name);
     }
+}
+
+/// The link takes longer than a deadline for all values together, but not for one.
+#[test]
+fn leaderless_reads_of_long_values_do_not_time_out_behind_each_other() {
+    let mut world = Simulation::new(&plan(&Leaderless::DESIGNS[0]));
+    world.settle(Duration::from_secs(3));
+    let value = "v".repeat(100_000);
+    for key in 0..100 {
+        let write = words(&format!("set k{key} {value}"));
+        assert_eq!(world.ask(0, &[write]), Some(vec![Response::OK]));
+    }
+    world.settle(Duration::from_secs(1));
+    let queue = Duration::from_millis(100);
+    world.sites[0].link.capacity = Some(Capacity { bytes_a_second: 5_000_000, queue });
+    let reads = Vec::from_iter((0..100).map(|key| words(&format!("get k{key}"))));
+    let responses = world.ask(0, &reads).expect("they are answered");
+    assert_eq!(responses.iter().filter(|it| **it == Response::bulk(&*value)).count(), 100);
 }
