@@ -33,7 +33,7 @@ pub(super) use reads::ReadOrder;
 /// The maximum number of unanswered commands of a connection.
 pub(super) const MOST_COMMANDS: usize = 512;
 
-/// The number of them that may run concurrently. Only leaderless reads may be more.
+/// The number of them that may run concurrently. Reads of short values may be more.
 const RUNNING: usize = 128;
 
 /// The maximum number of keys in the commands that run concurrently. A command with more keys runs
@@ -80,6 +80,8 @@ pub(super) struct Pipeline {
     pub(super) read_order: ReadOrder,
     /// Whether the node has so many operations under way that only [`RUNNING`] reads overlap.
     pub(super) is_crowded: bool,
+    /// The number of short responses in a row since the pipeline was last empty.
+    short_responses: usize,
     /// By how much fewer reads overlap, because their keys keep changing.
     narrowing: usize,
     /// Whether a command has failed since the last success. Then all reads overlap, so that a dead
@@ -258,6 +260,8 @@ impl Pipeline {
         };
         self.first += 1;
         self.settled -= 1;
+        let is_short = response.size() <= reads::SHORT_RESPONSE && !self.entries.is_empty();
+        self.short_responses = if is_short { self.short_responses + 1 } else { 0 };
         (self.keys, self.input) = (self.keys - entry.keys, self.input - entry.input);
         Some((response, ending))
     }

@@ -19,6 +19,9 @@ use crate::hosted::{Coordination, Found};
 /// fill the links until their reads time out.
 const MOST_BYTES: usize = 256 << 10;
 
+/// Where lengths are not known in advance, each response up to this length widens the window.
+pub(super) const SHORT_RESPONSE: usize = 1 << 10;
+
 /// What the marks of a protocol's answers are.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::gateway) enum ReadOrder {
@@ -91,7 +94,9 @@ impl Pipeline {
         let widest = if self.is_crowded { RUNNING } else { MOST_COMMANDS };
         match self.read_order {
             _ if self.is_failing => RUNNING,
-            ReadOrder::Position | ReadOrder::Token | ReadOrder::Arrival => RUNNING,
+            ReadOrder::Position | ReadOrder::Token | ReadOrder::Arrival => {
+                widest.min(RUNNING + self.short_responses.min(RUNNING))
+            }
             ReadOrder::Version => widest.min(MOST_COMMANDS - self.narrowing),
             ReadOrder::Serial => 1,
         }
