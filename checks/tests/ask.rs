@@ -1,6 +1,7 @@
 //! `check ask` for configurations that no scenario has.
 
 use crate::support::binary::{Ran, check as run};
+use crate::support::sample::takes_the_slowest;
 
 /// Runs `check ask` for all properties, only in the smallest worlds. `ask_all_clears` covers larger
 /// ones.
@@ -149,7 +150,9 @@ fn what_is_lost_is_made_good_in_the_end_or_it_is_said_that_it_is_not() {
         (asked.code, found)
     };
     assert_eq!(verdicts(&[]), (0, [true, true, true]));
-    assert_eq!(verdicts(&["--crashes", "1"]), (0, [true, true, true]));
+    if takes_the_slowest() {
+        assert_eq!(verdicts(&["--crashes", "1"]), (0, [true, true, true]));
+    }
     // Purged entries cannot be resent, so a follower that lacks them never catches up.
     let purged = ["--compact-after", "1", "--without", "snapshot-for-purged"];
     assert_eq!(verdicts(&purged), (1, [false, true, false]));

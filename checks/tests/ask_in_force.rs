@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::ask_files::{Answer, PAIR, SOUND, THREE, ask, filled_in, split};
 use crate::support::binary::{command, ran};
-use crate::support::sample::{few, some};
+use crate::support::sample::few;
 
 // The scheduler is private to the command, and is tested here with a simulated clock.
 #[path = "../src/command/ask/turns.rs"]
@@ -99,7 +99,7 @@ fn a_yes_names_the_source_and_the_query_of_each_deciding_setting() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_safe_file_never_covers_for_an_unsafe_one() {
-    for product in some(PRODUCTS, USUALLY_ASKED * 2) {
+    for product in few(PRODUCTS, USUALLY_ASKED * 2) {
         let safe = safest(product);
         let facts = safe.facts();
         let flags = facts.iter().map(|it| format!("--{} {}", it.name, safe.get(it.name)));

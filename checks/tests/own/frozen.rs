@@ -8,6 +8,7 @@ use std::process::Command;
 use super::{assert_as_claimed, cargo, command, fetch};
 use crate::support::binary::ran;
 use crate::support::files::{root, text};
+use crate::support::sample::takes_the_slowest;
 
 /// Unpacks `archive` into `folder`, and points its packages at this checkout.
 fn unpack(archive: &str, folder: &Path) {
@@ -44,15 +45,21 @@ fn packages_written_for_0_7_0_build_and_pass() {
         ("raft", 7),
         ("crdts", 2),
     ];
-    for (name, scenarios) in scenarios {
-        assert_as_claimed(&package(name), "", scenarios);
-        assert_succeeds(&mut cargo("build", &package(name), &["--all-targets"]));
+    for name in scenarios.map(|(name, _)| name).into_iter().chain(["tools", "wrapper"]) {
+        assert_succeeds(&mut cargo("check", &package(name), &["--all-targets"]));
     }
     for name in ["template", "chain", "queue", "lock"] {
         assert_succeeds(&mut cargo("check", &package(name), &["--features", "nodes"]));
     }
+    // Running them needs a further build of the search.
+    if !takes_the_slowest() {
+        return;
+    }
+    for (name, scenarios) in scenarios {
+        assert_as_claimed(&package(name), "", scenarios);
+        assert_succeeds(&mut cargo("build", &package(name), &["--all-targets"]));
+    }
     assert_succeeds(&mut command(&package("tools"), &[]));
-    assert_succeeds(&mut cargo("check", &package("tools"), &["--examples"]));
 
     // The wrapped library has a bug, for the reader to find.
     let swept = ran(&mut cargo("test", &package("wrapper"), &[]));

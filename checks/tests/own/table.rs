@@ -28,7 +28,7 @@ fn run_with(package: &Path, arms: &str) -> Ran {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn cells_follow_redirects_face_the_workloads_and_say_why_they_are_open() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let package = package(folder.path());
