@@ -1,7 +1,6 @@
 //! `check ask` for configurations that no scenario has.
 
 use crate::support::binary::{Ran, check as run};
-use crate::support::sample::takes_the_slowest;
 
 /// Runs `check ask` for all properties, only in the smallest worlds. `ask_all_clears` covers larger
 /// ones.
@@ -140,8 +139,13 @@ fn replicas_have_to_hold_the_same_once_all_is_quiet() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn what_is_lost_is_made_good_in_the_end_or_it_is_said_that_it_is_not() {
     let in_the_end = ["converges", "every-request-is-answered", "can-always-recover"];
+    // The other properties would take minutes.
+    let only = in_the_end.map(|property| ["--property", property]).concat();
+    let ask = |flags: &[&str]| {
+        check(&[&["ask", "single-leader", "--readers", "0"], flags, &only].concat())
+    };
     let verdicts = |flags: &[&str]| {
-        let asked = check(&[&["ask", "single-leader", "--readers", "0"], flags].concat());
+        let asked = ask(flags);
         let found = in_the_end.map(|property| {
             let answer = answer(&asked, property);
             assert!(answer.ends_with("in-the-end"), "{answer}");
@@ -150,14 +154,12 @@ fn what_is_lost_is_made_good_in_the_end_or_it_is_said_that_it_is_not() {
         (asked.code, found)
     };
     assert_eq!(verdicts(&[]), (0, [true, true, true]));
-    if takes_the_slowest() {
-        assert_eq!(verdicts(&["--crashes", "1"]), (0, [true, true, true]));
-    }
+    assert_eq!(verdicts(&["--crashes", "1"]), (0, [true, true, true]));
     // Purged entries cannot be resent, so a follower that lacks them never catches up.
     let purged = ["--compact-after", "1", "--without", "snapshot-for-purged"];
     assert_eq!(verdicts(&purged), (1, [false, true, false]));
     // Without a majority no request is answered, even with retransmission.
-    let asked = check(&["ask", "single-leader", "--readers", "0", "--down", "1,2"]);
+    let asked = ask(&["--down", "1,2"]);
     assert!(answer(&asked, "every-request-is-answered").contains("violated"), "{}", asked.out);
 }
 
