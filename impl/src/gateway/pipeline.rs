@@ -33,7 +33,7 @@ pub(super) use reads::ReadOrder;
 /// The maximum number of unanswered commands of a connection.
 pub(super) const MOST_COMMANDS: usize = 512;
 
-/// The number of them that may run concurrently. Reads of short values may be more.
+/// The number of commands that may run concurrently. Reads of short values may exceed it.
 const RUNNING: usize = 128;
 
 /// The maximum number of keys in the commands that run concurrently. A command with more keys runs
@@ -82,10 +82,10 @@ pub(super) struct Pipeline {
     pub(super) is_crowded: bool,
     /// The number of short responses in a row since the pipeline was last empty.
     short_responses: usize,
-    /// By how much fewer reads overlap, because their keys keep changing.
+    /// The amount by which the window of concurrent reads has shrunk, because keys keep changing.
     narrowing: usize,
-    /// Whether a command has failed since the last success. Then all reads overlap, so that a dead
-    /// peer costs them one deadline together. Those that succeed run again.
+    /// Whether a command has failed since the last success. Then even serial reads overlap, so that
+    /// a dead peer costs them one deadline together. Those that succeed run again.
     is_failing: bool,
     update_order: UpdateOrder,
     /// The key and the start of a serial update that has just waited in vain for other replicas.

@@ -15,8 +15,8 @@ use super::{Entry, MOST_COMMANDS, Pipeline, Place, RUNNING, Stage};
 use crate::gateway::Config;
 use crate::hosted::{Coordination, Found};
 
-/// No further leaderless read starts behind so many bytes of values. Otherwise long values would
-/// fill the links until their reads time out.
+/// A leaderless read waits while the earlier ones are fetching this many bytes. Otherwise long
+/// values would fill the links until their reads time out.
 const MOST_BYTES: usize = 256 << 10;
 
 /// Where lengths are not known in advance, each response up to this length widens the window.

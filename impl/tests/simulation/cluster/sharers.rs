@@ -372,7 +372,7 @@ impl<P: Subject> Simulation<P> {
             return;
         }
         *events += 1;
-        // Home regions list their own copies, which they also read.
+        // A scan is fresh only where reads are. By default, a home region reads its own copy.
         let (policy, service) = (self.plan.policy, self.plan.policy.service());
         let asks_others =
             P::TRANSACTS || service.guaranteed_followers > 0 || policy.lists_with_peers();
