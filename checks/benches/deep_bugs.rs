@@ -10,7 +10,7 @@ mod loosened;
 use std::time::Duration;
 
 use holdfast_allocator as _;
-use holdfast_check::catalog::Entry;
+use holdfast_check::catalog::AnyScenario;
 use holdfast_check::explore::{Guided, Strategy, Supervisor};
 use rustix::time::{ClockId, clock_gettime};
 
@@ -52,12 +52,12 @@ fn main() {
     }
 }
 
-fn time_to_violation(scenario: &Entry, strategies: &[Strategy], seed: u64) -> Option<f64> {
+fn time_to_violation(scenario: &AnyScenario, strategies: &[Strategy], seed: u64) -> Option<f64> {
     let now = || {
         Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap_or_default().as_secs_f64()
     };
     let (begun, ticket) = (now(), Supervisor::new(u64::MAX).watch(Duration::MAX));
-    let mut guided = Guided::new(scenario.cluster.any()?, strategies, seed);
+    let mut guided = Guided::new(&scenario.cluster, strategies, seed);
     while now() - begun < SECONDS {
         if !guided.advance(1, &[0], &ticket).violated.is_empty() {
             return Some(now() - begun);

@@ -3,7 +3,7 @@
 
 use std::sync::OnceLock;
 
-pub use holdfast_family::catalog::*;
+pub use holdfast_scenarios::catalog::*;
 
 /// The protocols of a program outside this project.
 static OWN: OnceLock<fn() -> Vec<Family>> = OnceLock::new();
@@ -58,18 +58,18 @@ pub(crate) fn runs_nodes() {
 fn built_in() -> Vec<Family> {
     Vec::from([
         #[cfg(feature = "single-leader")]
-        holdfast_single_leader::family::family(),
+        Family::of(&holdfast_single_leader::definition::DEFINITION),
         #[cfg(feature = "convergent")]
-        holdfast_convergent::family::family(),
+        Family::of(&holdfast_convergent::definition::DEFINITION),
         #[cfg(feature = "home-region")]
-        holdfast_home_region::family::family(),
+        Family::of(&holdfast_home_region::definition::DEFINITION),
         #[cfg(feature = "locking")]
-        holdfast_locking::family::family(),
+        Family::of(&holdfast_locking::definition::DEFINITION),
         #[cfg(feature = "certification")]
-        holdfast_certification::family::family(),
+        Family::of(&holdfast_certification::definition::DEFINITION),
         #[cfg(feature = "leaderless")]
-        holdfast_leaderless::family::family(),
+        Family::of(&holdfast_leaderless::definition::DEFINITION),
         #[cfg(feature = "sharded")]
-        holdfast_sharded::family::family(),
+        Family::of(&holdfast_sharded::definition::DEFINITION),
     ])
 }

@@ -6,7 +6,7 @@ use holdfast_cluster::{
 };
 use holdfast_contract::vocabulary::ReplicaSet;
 
-use crate::family::Setting;
+use crate::catalog::Setting;
 
 /// A configuration, such as `3 replicas, ack async, election anyone`.
 #[must_use]

@@ -18,10 +18,9 @@ use holdfast_space::any::AnyCluster;
 
 pub(crate) use crate::answer::Answer;
 use crate::answer::Evidence;
+use crate::catalog::Setting;
 use crate::catalog::variant::Variant;
-use crate::catalog::{Entry, entries, families};
-use crate::explore::Explorable;
-use crate::family::Setting;
+use crate::catalog::{AnyScenario, entries, families};
 use crate::outcome::Outcome;
 use crate::verdict::{Kind, words};
 
@@ -76,7 +75,7 @@ pub(crate) struct Cell {
 
 /// One scenario of a cell.
 pub(crate) struct Tried<'a> {
-    pub(crate) entry: &'a Entry,
+    pub(crate) entry: &'a AnyScenario,
     /// What the cell blames if the scenario loses a write.
     pub(crate) cause: &'static str,
     /// The verdict on the cell's property, if it is decided.
@@ -123,7 +122,7 @@ impl Designs {
     }
 
     /// The rows whose scenarios are all among those whose claims a search has `confirmed`.
-    pub(crate) fn of(confirmed: &[&Entry], is_proved: IsProved<'_>) -> Option<Self> {
+    pub(crate) fn of(confirmed: &[&AnyScenario], is_proved: IsProved<'_>) -> Option<Self> {
         confirmed.iter().find(|it| it.name.starts_with("design-"))?;
         let rows = Self::claimed().0.iter();
         let rows = rows.filter_map(|it| Row::claimed((it.group, &it.design), confirmed, is_proved));
@@ -142,7 +141,7 @@ impl Designs {
 impl Row {
     fn claimed(
         (group, design): (&'static str, &Design<Vec<Setting>>),
-        entries: &[&Entry],
+        entries: &[&AnyScenario],
         is_proved: IsProved<'_>,
     ) -> Option<Self> {
         let find = |trial: &Trial| {
@@ -167,7 +166,7 @@ impl Row {
     pub(crate) fn new(
         (group, design): (&'static str, &Design<Vec<Setting>>),
         cells: Vec<Cell>,
-        entry: &Entry,
+        entry: &AnyScenario,
     ) -> Self {
         let (round_trips, latency) = (round_trips(entry), latency(entry));
         let (design, searched, workloads) = (design.clone(), Vec::new(), (0, 0));
@@ -187,7 +186,7 @@ impl Cell {
         let fails = all.iter().find(|it| matches!(it.verdict, Some(Verdict::Violated { .. })));
         let deciding = fails.or(all.iter().find(|it| it.verdict.is_none())).unwrap_or(&all[0]);
         let has_theorem = |Tried { entry, .. }: &Tried<'_>| {
-            entry.proved.iter().any(|(name, theorem)| *name == property && is_proved(theorem))
+            entry.proved().iter().any(|(name, theorem)| *name == property && is_proved(theorem))
         };
         let answer = Answer::of(Evidence {
             violation: match deciding.verdict {
@@ -225,13 +224,13 @@ impl Cell {
 }
 
 /// Sends a write to each replica of a healthy cluster. A replica that refuses it does not count.
-fn round_trips(entry: &Entry) -> Option<RangeInclusive<usize>> {
+fn round_trips(entry: &AnyScenario) -> Option<RangeInclusive<usize>> {
     const WRITERS: [&[Client]; 3] = [
         &[client(&[write("z", "1", 0)])],
         &[client(&[write("z", "1", 1)])],
         &[client(&[write("z", "1", 2)])],
     ];
-    let AnyCluster(cluster) = entry.cluster.any()?;
+    let AnyCluster(cluster) = &entry.cluster;
     let writers = WRITERS.into_iter().take(cluster.replicas().count());
     let costs = writers.map(|clients| AnyCluster(Cluster { clients, ..cluster.clone() }).costs());
     // Two of the message delays are the client's.
@@ -239,8 +238,8 @@ fn round_trips(entry: &Entry) -> Option<RangeInclusive<usize>> {
     Some(*trips.iter().min()?..=*trips.iter().max()?)
 }
 
-pub(crate) fn latency(entry: &Entry) -> Latency {
-    NEAR_AND_FAR.map(|site| entry.cluster.any()?.write_latency(site))
+pub(crate) fn latency(entry: &AnyScenario) -> Latency {
+    NEAR_AND_FAR.map(|site| entry.cluster.write_latency(site))
 }
 
 /// What a reader of a cell has to know beyond its `scenario`, as labelled texts: the settings that

@@ -4,14 +4,13 @@
 use std::collections::BTreeMap;
 
 use holdfast_cluster::Verdict;
-use holdfast_family::invariants::{
+use holdfast_scenarios::invariants::{
     Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE,
 };
-use holdfast_products::{Chosen, PRODUCTS, Product, answers, is_same};
+use holdfast_text::is_same;
 
-use crate::catalog::{Entry, Family, entries, family, select};
+use crate::catalog::{AnyScenario, Family, entries, family, select};
 use crate::error::Failure;
-use crate::family::Setting;
 use crate::literature::sources;
 
 /// Terms of the field, each with properties that show it when violated or reached, or else with
@@ -60,10 +59,6 @@ const TERMS: [(&[&str], &Invariant); 3] = [
     (&["replicas converge", "replica convergence"], &REPLICAS_CONVERGE),
 ];
 
-/// Settings that distinguish protocols. Databases with the same ones lose data in the same ways.
-const TELLING: [&str; 8] =
-    ["ack", "election", "register", "versions", "agreement", "snapshot", "certificate", "without"];
-
 /// Selects scenarios by `filter`. It is tried, in this order, as part of a name, as a technical
 /// term, as a family's alias, as words in a scenario's texts, and as the name of a published
 /// source. The first interpretation with any match is used.
@@ -73,23 +68,24 @@ const TELLING: [&str; 8] =
 pub(crate) fn search<'a>(
     families: &'a [Family],
     filter: Option<&str>,
-) -> Result<Vec<&'a Entry>, Failure> {
+) -> Result<Vec<&'a AnyScenario>, Failure> {
     let named = select(families, filter);
     let (Err(_), Some(filter)) = (&named, filter) else { return named };
     let wanted = filter.trim().to_lowercase();
     let meant = meant(families);
     let means = |is_meant: &dyn Fn(&str) -> bool| -> Vec<_> {
-        let is_meant = |entry: &&Entry| {
+        let is_meant = |entry: &&AnyScenario| {
             meant.get(entry.name).is_some_and(|terms| terms.iter().any(|term| is_meant(term)))
         };
         entries(families).filter(is_meant).collect()
     };
     let exactly = means(&|term| is_same(term, &wanted));
     let by_words = means(&|term| has_words(&wanted, term) || has_words(term, &wanted));
-    let has_all = |entry: &&Entry| wanted.split_whitespace().all(|word| has(entry, word));
+    let has_all = |entry: &&AnyScenario| wanted.split_whitespace().all(|word| has(entry, word));
     let by_text: Vec<_> = entries(families).filter(has_all).collect();
-    let is_cited =
-        |entry: &&Entry| sources(entry.rows).any(|source| source.to_lowercase().contains(&wanted));
+    let is_cited = |entry: &&AnyScenario| {
+        sources(entry.rows).any(|source| source.to_lowercase().contains(&wanted))
+    };
     let citing: Vec<_> = entries(families).filter(is_cited).collect();
     let of_family =
         family(families, &wanted.replace(' ', "-")).into_iter().flat_map(Family::entries).collect();
@@ -101,7 +97,7 @@ pub(crate) fn search<'a>(
 
 /// A remark if `filter` is the whole name of one of the `selected` scenarios, and has selected
 /// others too.
-pub(crate) fn namesakes(filter: Option<&str>, selected: &[&Entry]) -> Option<String> {
+pub(crate) fn namesakes(filter: Option<&str>, selected: &[&AnyScenario]) -> Option<String> {
     let name = filter.filter(|name| selected.iter().any(|it| it.name == *name))?;
     let mut others = selected.iter().filter(|it| it.name != name);
     let first = others.next()?.name;
@@ -114,8 +110,8 @@ pub(crate) fn namesakes(filter: Option<&str>, selected: &[&Entry]) -> Option<Str
 pub(crate) fn meant(families: &[Family]) -> BTreeMap<&'static str, Vec<&'static str>> {
     let mut meant: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (terms, properties) in MEANINGS {
-        let shown = |entry: &&Entry| properties.iter().any(|property| shows(entry, property));
-        let named = |entry: &&Entry| properties.iter().any(|part| entry.matches(part));
+        let shown = |entry: &&AnyScenario| properties.iter().any(|property| shows(entry, property));
+        let named = |entry: &&AnyScenario| properties.iter().any(|part| entry.matches(part));
         let is_shown = entries(families).any(|entry| shown(&entry));
         for entry in
             entries(families).filter(|entry| if is_shown { shown(entry) } else { named(entry) })
@@ -128,38 +124,14 @@ pub(crate) fn meant(families: &[Family]) -> BTreeMap<&'static str, Vec<&'static 
             meant.entry(entry.name).or_default().extend(terms.iter());
         }
     }
-    for product in PRODUCTS {
-        let alike = alike(families, product);
-        let is_alike = |entry: &&Entry| alike.contains(&(entry.family, telling(&entry.settings)));
-        for entry in entries(families).filter(is_alike) {
+    #[cfg(feature = "databases")]
+    for product in holdfast_databases::products::PRODUCTS {
+        for entry in holdfast_databases::scenarios_like(families, product) {
             let names = std::iter::once(product.name).chain(product.aliases.iter().copied());
             meant.entry(entry.name).or_default().extend(names);
         }
     }
     meant
-}
-
-/// The distinguishing settings of the protocols that behave like `product`, with every
-/// configuration that is known of it.
-fn alike(families: &[Family], product: &'static Product) -> Vec<(&'static str, Vec<Setting>)> {
-    let known = answers::all().filter(|known| known.product == product.name);
-    let chosen = known.map(|known| known.settings).chain([&[][..], product.safest]);
-    let protocol = |said: &[(&str, &str)]| {
-        let read = said.iter().filter_map(|(name, value)| {
-            let setting = product.setting(name)?;
-            Some((setting.name.to_owned(), (setting.read)(setting, value).ok()?))
-        });
-        let translation = (product.translate)(&Chosen::new(product, read)).ok()?;
-        // A program may have been built without this family.
-        let family = family(families, translation.family).ok()?;
-        let configuration = family.configured(translation.pairs()).ok()?;
-        Some((family.name, telling(&configuration.settings())))
-    };
-    chosen.filter_map(protocol).collect()
-}
-
-fn telling(settings: &[Setting]) -> Vec<Setting> {
-    settings.iter().filter(|setting| TELLING.contains(&setting.flag)).cloned().collect()
 }
 
 /// Whether `text` has all words of `part` as whole words. For example, "raft" must not match
@@ -169,13 +141,13 @@ fn has_words(text: &str, part: &str) -> bool {
 }
 
 /// Whether a scenario claims that `property` is violated or reached.
-fn shows(entry: &Entry, property: &str) -> bool {
+fn shows(entry: &AnyScenario, property: &str) -> bool {
     entry
         .selected(property)
         .is_some_and(|at| matches!(entry.claims[at].1, Verdict::Violated { .. } | Verdict::Reached))
 }
 
-fn has(entry: &Entry, word: &str) -> bool {
+fn has(entry: &AnyScenario, word: &str) -> bool {
     let sentences = entry.claims.iter().map(|(what, _)| what.sentence);
     entry.matches(word)
         || sentences.chain([entry.question]).any(|text| text.to_lowercase().contains(word))

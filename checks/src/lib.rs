@@ -9,7 +9,7 @@
 //! | The flags of `run` are read | `command/run.rs` |
 //! | A filter selects from the protocols and their scenarios | [`catalog`], `filter.rs`, `run/plan.rs` |
 //! | The stages run one after the other | `run/mod.rs`, `run/stages/` |
-//! | Each scenario becomes a job, whose states the package `holdfast-search` explores | [`schedule`], [`explore`] |
+//! | The package `holdfast-search` explores the states of each scenario | [`schedule`], [`explore`] |
 //! | The results of each search are compared with the claimed verdicts | [`verdict`], `outcome/` |
 //! | The findings give the exit code, the headline, and what `--accept` may write | `run/findings.rs` |
 //! | The findings are printed | [`report`] |
@@ -21,8 +21,10 @@
 pub mod atlas;
 #[cfg(feature = "documents")]
 pub mod bench;
+pub mod calls;
 pub mod catalog;
 pub mod change;
+pub mod cluster_file;
 pub mod command;
 mod answer;
 mod designs;
@@ -31,29 +33,35 @@ mod directions;
 mod explorer;
 mod files;
 mod filter;
+pub mod flags;
+pub mod guided;
+pub mod literature;
 pub mod mutation;
 mod markdown;
 mod outcome;
+pub mod own;
 mod partition;
+mod progress;
 pub mod report;
 mod resources;
 mod run;
 pub mod scenarios;
+pub mod schedule;
 mod since;
+pub mod source;
 #[cfg(feature = "documents")]
 pub mod staleness;
+pub mod statements;
 mod syntax;
 pub mod vectors;
+pub mod walks;
 
 use std::ffi::OsString;
 use std::io::{IsTerminal, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
-pub use holdfast_family::{
-    ask, calls, error, explore, family, literature, own, schedule, situations, source, spelling,
-    suggest, units, verdict, walks,
-};
+pub use holdfast_scenarios::{ask, error, explore, verdict};
 pub use holdfast_search::team as scale_out;
 // Used by the instrumented copy of a package that `faults` builds for mutation testing.
 pub use holdfast_switch as switch;
@@ -72,10 +80,10 @@ use own::Own;
 /// ```
 #[must_use]
 pub fn main<P: Own>() -> ExitCode {
-    main_of(|| vec![Family::of::<P>()])
+    main_of(|| vec![Family::of(own::definition::<P>())])
 }
 
-/// Like [`main`], but for several protocols, or for protocols that implement `Protocols` directly.
+/// Like [`main`], but for several protocols.
 #[must_use]
 pub fn main_of(families: fn() -> Vec<Family>) -> ExitCode {
     main_with(families, command::own::without_nodes)

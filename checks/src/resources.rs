@@ -6,9 +6,9 @@ use clap::{Args, ValueEnum};
 use holdfast_cluster::Tier;
 
 use crate::explore::{Reductions, Storage};
+use crate::explore::{Resources, cores};
 use crate::files::size_field;
-use crate::schedule::{Resources, cores};
-use crate::units::{duration, size};
+use holdfast_text::{duration, size};
 
 /// A selection of scenarios, by how long they take.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use holdfast_family::guided;
+use crate::guided;
 
-use crate::catalog::{Entry, Family, is_own};
+use crate::catalog::{AnyScenario, Family, is_own};
 use crate::explore::{SearchOptions, Sought, Storage, Supervisor, Ticket};
 use crate::outcome::{Outcome, status};
 use crate::resources::Limits;
@@ -16,7 +16,7 @@ use crate::verdict::{Judgement, Status};
 
 /// Takes the random runs of a user's `family`, and explores its `entries` as `run` does. Returns
 /// the outcomes and their worst status.
-pub fn check_own<'a>(family: &Family, entries: &[&'a Entry]) -> (Vec<Outcome<'a>>, Status) {
+pub fn check_own<'a>(family: &Family, entries: &[&'a AnyScenario]) -> (Vec<Outcome<'a>>, Status) {
     let limits = Limits::default();
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), false);
     let tried = random::of_family(family, 0, None, resources.threads).unwrap_or_default();
@@ -35,7 +35,7 @@ pub fn check_own<'a>(family: &Family, entries: &[&'a Entry]) -> (Vec<Outcome<'a>
 }
 
 /// Searches for the trace to a violation or witness of `property` that `run` reports.
-pub(crate) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgement {
+pub(crate) fn nearest(entry: &AnyScenario, property: usize, limits: &Limits) -> Judgement {
     let supervisor = Supervisor::new(limits.resources(std::iter::once(entry.tier), false).memory);
     nearest_under(&supervisor.watch(limits.time(entry.tier)), entry, property, limits)
 }
@@ -43,14 +43,14 @@ pub(crate) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgem
 /// Like [`nearest`], for a caller that may stop the search through `ticket`.
 pub(crate) fn nearest_under(
     ticket: &Arc<Ticket>,
-    entry: &Entry,
+    entry: &AnyScenario,
     property: usize,
     limits: &Limits,
 ) -> Judgement {
     let resources = limits.resources(std::iter::once(entry.tier), false);
     let mut promised = entry.promised();
     promised.retain(|it| *it == property && is_own() && !limits.full);
-    let judgement = entry.judgement(guided::beside(&*entry.cluster, promised, ticket, || {
+    let judgement = entry.judgement(guided::beside(&entry.cluster, promised, ticket, || {
         entry.cluster.explore(
             &Sought::Nearest(vec![property]),
             SearchOptions::with(limits.reductions()).threads(resources.threads),

@@ -16,7 +16,7 @@ use serde::Deserialize;
 use crate::error::Failure;
 use crate::files;
 use crate::report::markdown_table;
-use crate::units::thousands;
+use holdfast_text::thousands;
 
 const FILE: &str = "checks/recorded/staleness.json";
 

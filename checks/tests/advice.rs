@@ -2,17 +2,19 @@
 
 use std::time::Instant;
 
-use holdfast_ask::advice::Search;
 use holdfast_check::catalog::{families, family};
 use holdfast_check::command::Limits;
+use holdfast_scenarios::decision::advice::Search;
 
 #[test]
 fn a_proved_change_is_found_when_the_time_is_over() {
     let families = families();
     let family = family(&families, "single-leader").expect("it is compiled");
     let flags = "ask --ack in-sync=2 --election appointed-unclean --eviction registered";
-    let flags = (family.flags)(clap::Command::new("ask")).get_matches_from(flags.split(' '));
-    let configuration = (family.read)(&flags).expect("the flags fit");
+    let flags = holdfast_check::flags::of_family(family.definition, clap::Command::new("ask"))
+        .get_matches_from(flags.split(' '));
+    let configuration =
+        holdfast_check::flags::configuration(family, &flags).expect("the flags fit");
     let property = "no-acknowledged-update-is-lost";
     let worlds = configuration.own_worlds(&[property]).expect("it has worlds");
     let (resources, until) =

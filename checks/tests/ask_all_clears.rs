@@ -4,21 +4,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use holdfast_ask::ways::violated;
 use holdfast_check::catalog::{entries, families};
 use holdfast_check::command::ask::judge::{Outcome, judge};
+use holdfast_check::explore::Resources;
 use holdfast_check::explore::Storage;
-use holdfast_check::schedule::Resources;
 use holdfast_check::verdict::Kind;
-use holdfast_family::invariants::Invariant;
 use holdfast_models::cluster::{Tier, Verdict};
+use holdfast_scenarios::decision::ways::violated;
+use holdfast_scenarios::invariants::Invariant;
 use serde_json::Value;
 
 use crate::support::binary::check;
 use crate::support::sample::{few, part, some, turn};
 
 /// The table of known counterexamples, and the command that writes it.
-const WAYS: &str = include_str!("../databases/ask/src/ways.tsv");
+const WAYS: &str = include_str!("../scenarios/src/decision/ways.tsv");
 const RENEW_WAYS: &str = "run .ci/renew";
 
 /// The share of the scenarios that each run tests: one of this many, another one each day.
@@ -220,13 +220,14 @@ fn no_violation_of_an_invariant_is_missing_from_the_known_ways() {
 /// A walk repeats messages a few times only: where that ends, a replica may have missed the last
 /// one.
 #[test]
-fn random_walks_do_not_judge_a_cluster_at_rest() {
+fn random_walks_with_few_retransmissions_do_not_judge_a_cluster_at_rest() {
     for family in families() {
-        let command = (family.flags)(clap::Command::new(family.name));
-        let flags = command.get_matches_from([family.name]);
-        let walked = family.worlds(&flags, None).expect("the default can be asked").walked;
+        let usual = holdfast_check::flags::parsed(&family, &[]).expect("the defaults fit");
+        let mut walked = usual.walked_worlds().expect("the default can be asked");
+        walked
+            .retain(|it| it.environment.faults.repeats != holdfast_cluster::FaultBudget::UNLIMITED);
         assert!(!walked.is_empty(), "{}", family.name);
-        let mut judged = walked.iter().flat_map(|world| &world.statements);
+        let mut judged = walked.iter().flat_map(|world| world.statements());
         assert!(judged.all(|judged| !judged.name.starts_with("quiet-means")), "{}", family.name);
     }
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 
-use holdfast_products::Chosen;
+use holdfast_databases::products::Chosen;
 use proptest::prop_assert;
 use proptest::sample::select;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
@@ -116,7 +116,7 @@ fn a_file_loses_writes_or_leads_to_a_command_that_is_refused_until_it_is_filled_
 
 /// A favourable value for a fact.
 fn usual(product: &str, fact: &str) -> String {
-    let chosen = Chosen::new(holdfast_products::find(product).expect(product), []);
+    let chosen = Chosen::new(holdfast_databases::products::find(product).expect(product), []);
     match fact {
         "release" => chosen.covered_releases().expect("it has releases").1.to_owned(),
         "synchronous-standby-names" => "s1".to_owned(),

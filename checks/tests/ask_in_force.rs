@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::fs;
 use std::time::Duration;
 
-use holdfast_products::{Chosen, PRODUCTS, Product, Setting};
+use holdfast_databases::products::{Chosen, PRODUCTS, Product, Setting};
 use serde_json::Value;
 
 use crate::ask_files::{Answer, PAIR, SOUND, THREE, ask, filled_in, split};
@@ -12,7 +12,7 @@ use crate::support::binary::{command, ran};
 use crate::support::sample::few;
 
 // The scheduler is private to the command, and is tested here with a simulated clock.
-#[path = "../src/command/ask/turns.rs"]
+#[path = "../databases/src/ask/turns.rs"]
 mod turns;
 
 /// The number of products that a usual run asks about.

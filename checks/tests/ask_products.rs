@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use clap::ArgMatches;
-use holdfast_ask::Decision;
-use holdfast_check::catalog::{Family, families, family};
-use holdfast_check::command::ask::product::flags;
+use clap::Command;
+use holdfast_check::catalog::{Configuration, Family, families, family};
+use holdfast_check::explore::Resources;
 use holdfast_check::explore::Storage;
-use holdfast_check::schedule::Resources;
-use holdfast_products::answers::{self, Known};
-use holdfast_products::{Chosen, PRODUCTS, Product, find};
+use holdfast_check::flags::{of_family, parsed};
+use holdfast_databases::products::answers::{self, Known};
+use holdfast_databases::products::{Chosen, PRODUCTS, Product, Translation, find};
+use holdfast_scenarios::decision::Decision;
 
 use crate::support::binary::check;
 use crate::support::sample::several;
@@ -39,13 +39,14 @@ const RESOURCES: Resources = Resources {
 /// Enough for every question, even on a busy machine.
 const TIME: Duration = Duration::from_mins(10);
 
-/// The family of a known configuration, and its flags.
-fn translated<'a>(families: &'a [Family], known: &Known) -> (&'a Family, ArgMatches) {
+/// The family of a known configuration, and that configuration.
+fn translated<'a>(families: &'a [Family], known: &Known) -> (&'a Family, Configuration) {
     let product = find(known.product).expect(known.product);
     let translation = (product.translate)(&chosen(product, known.settings)).expect(known.product);
     let more = known.faults.split_whitespace().map(str::to_owned);
-    let flags = flags(families, &translation, more).expect(known.product);
-    (family(families, translation.family).expect(translation.family), flags)
+    let family = family(families, translation.family).expect(translation.family);
+    let words = Vec::from_iter(translation.words().into_iter().chain(more));
+    (family, parsed(family, &words).expect(known.product))
 }
 
 #[test]
@@ -54,8 +55,7 @@ fn what_is_known_of_a_product_is_decided_so() {
     let families = families();
     let mut wrong = Vec::new();
     for known in several(answers::all(), USUALLY_ASKED) {
-        let (family, flags) = translated(&families, known);
-        let configuration = (family.read)(&flags).expect(known.product);
+        let (family, configuration) = translated(&families, known);
         let mut decision =
             Decision::about(family, &configuration, &[known.property]).expect(known.product);
         decision.run(TIME, &RESOURCES);
@@ -71,11 +71,15 @@ fn what_is_known_of_a_product_is_decided_so() {
 #[test]
 fn every_choice_of_every_setting_is_understood() {
     let families = families();
+    let flags = |translation: &Translation| {
+        let family = family(&families, translation.family).expect(translation.family);
+        let command = of_family(family, Command::new(family.name).no_binary_name(true));
+        command.try_get_matches_from(translation.words())
+    };
     let translated = |product: &'static Product, said: &[(&str, &str)]| {
         let chosen = chosen(product, said);
         let translation = (product.translate)(&chosen).expect(product.name);
-        flags(&families, &translation, [])
-            .unwrap_or_else(|error| panic!("{} {said:?}: {error}", product.name));
+        flags(&translation).unwrap_or_else(|error| panic!("{} {said:?}: {error}", product.name));
         chosen
     };
     for product in PRODUCTS {
@@ -87,7 +91,7 @@ fn every_choice_of_every_setting_is_understood() {
                     let changed = chosen.with(&change);
                     assert!(!product.changes(&changed).contains(&change), "{change:?}");
                     let translation = (product.translate)(&changed).expect(product.name);
-                    flags(&families, &translation, []).expect(product.name);
+                    flags(&translation).expect(product.name);
                 }
             }
         }

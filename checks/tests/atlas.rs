@@ -8,8 +8,8 @@ use std::time::Duration;
 use holdfast_check::atlas::leaderless::{Atlas, Cell, Grade, Reads, grid, survey};
 use holdfast_check::atlas::multi_leader::{self, Chart, Mark, Marks, Row, charts};
 use holdfast_check::catalog::families;
+use holdfast_check::explore::Resources;
 use holdfast_check::explore::Storage;
-use holdfast_check::schedule::Resources;
 
 const RESOURCES: Resources = Resources {
     threads: 2,

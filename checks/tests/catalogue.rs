@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_check::catalog::{Entry, Family, entries, families};
-use holdfast_check::family::Setting;
+use holdfast_check::catalog::Setting;
+use holdfast_check::catalog::{AnyScenario, Family, entries, families};
 use holdfast_check::literature;
 use holdfast_check::verdict::{Kind, Statement};
 use holdfast_models::cluster::Verdict;
@@ -84,12 +84,12 @@ fn is_violated(verdict: Verdict) -> bool {
 }
 
 /// The claims of a scenario, without the search's own assumption about obsolete messages.
-fn claims(entry: &Entry) -> impl Iterator<Item = (Statement, Verdict)> {
+fn claims(entry: &AnyScenario) -> impl Iterator<Item = (Statement, Verdict)> {
     entry.claims.iter().copied().filter(|(statement, _)| statement.kind != Kind::Foundation)
 }
 
 /// Whether `entry` claims a verdict on the property `name` that satisfies `wanted`.
-fn claim(entry: &Entry, name: &str, wanted: fn(Verdict) -> bool) -> bool {
+fn claim(entry: &AnyScenario, name: &str, wanted: fn(Verdict) -> bool) -> bool {
     claims(entry).any(|(statement, verdict)| statement.name == name && wanted(verdict))
 }
 
@@ -106,7 +106,7 @@ fn names_are_unique_and_in_kebab_case() {
         assert!(seen.insert(entry.name), "two scenarios are called {}", entry.name);
     }
     for family in &families {
-        for name in family.safeguards.iter().map(String::as_str).chain([family.name]) {
+        for name in family.safeguards().iter().copied().chain([family.name]) {
             assert!(is_kebab_case(name), "{name}");
         }
     }
@@ -180,7 +180,7 @@ fn every_known_fact_has_a_scenario_or_is_left_out_with_a_reason() {
         let decided: BTreeSet<_> =
             family.entries().flat_map(|entry| entry.rows).map(|row| (*row).to_owned()).collect();
         let left_out: BTreeSet<_> =
-            family.left_out.iter().map(|(row, _)| (*row).to_owned()).collect();
+            family.omissions.facts.iter().map(|(row, _)| (*row).to_owned()).collect();
         let mut problems = Vec::new();
         for row in &known - &(&decided | &left_out) {
             problems.push(format!("{}: no scenario decides {row}", family.name));
@@ -191,8 +191,13 @@ fn every_known_fact_has_a_scenario_or_is_left_out_with_a_reason() {
         for row in &(&decided | &left_out) - &known {
             problems.push(format!("{}: {row} is no known row", family.name));
         }
-        assert_eq!(left_out.len(), family.left_out.len(), "{} leaves one out twice", family.name);
-        for (row, why) in family.left_out {
+        assert_eq!(
+            left_out.len(),
+            family.omissions.facts.len(),
+            "{} leaves one out twice",
+            family.name
+        );
+        for (row, why) in family.omissions.facts {
             assert!(why.ends_with('.'), "why is {row} left out? {why}");
         }
         assert_empty(&problems);
@@ -210,9 +215,9 @@ fn no_scenario_names_a_row_twice() {
 #[test]
 fn every_safeguard_has_a_scenario_that_fails_without_it() {
     for family in families() {
-        for safeguard in &family.safeguards {
-            let fails = |entry: &Entry| {
-                entry.without == [safeguard.as_str()]
+        for safeguard in family.safeguards() {
+            let fails = |entry: &AnyScenario| {
+                entry.without() == [*safeguard]
                     && claims(entry).any(|(_, verdict)| is_violated(verdict))
             };
             assert!(family.entries().any(fails), "{}: {safeguard}", family.name);
@@ -224,9 +229,9 @@ fn every_safeguard_has_a_scenario_that_fails_without_it() {
 fn safeguards_have_twin_scenarios_that_differ_only_in_the_safeguard() {
     let mut problems = Vec::new();
     for family in families() {
-        for safeguard in &family.safeguards {
+        for safeguard in family.safeguards() {
             let has_twin = has_twin(&family, safeguard);
-            let excused = WITHOUT_TWIN.contains(&(family.name, safeguard.as_str()));
+            let excused = WITHOUT_TWIN.contains(&(family.name, *safeguard));
             if has_twin && excused {
                 problems.push(format!("{safeguard} has a twin, and is listed as having none"));
             }
@@ -241,15 +246,15 @@ fn safeguards_have_twin_scenarios_that_differ_only_in_the_safeguard() {
 /// Whether some property is violated without `safeguard`, and holds in a scenario that only differs
 /// by having it.
 fn has_twin(family: &Family, safeguard: &str) -> bool {
-    let without = family.entries().filter(|entry| entry.without == [safeguard]);
+    let without = family.entries().filter(|entry| entry.without() == [safeguard]);
     without.into_iter().any(|without| {
         let violated = claims(without).filter(|(_, verdict)| is_violated(*verdict));
         let violated: Vec<_> = violated.map(|(statement, _)| statement.name).collect();
-        let is_twin = |with: &&Entry| {
-            with.without.is_empty()
+        let is_twin = |with: &&AnyScenario| {
+            with.without().is_empty()
                 && with.environment == without.environment
                 && with.clients == without.clients
-                && with.settings == others(&without.settings)
+                && with.settings() == others(without.settings())
         };
         family.entries().filter(is_twin).any(|with| {
             violated.iter().any(|name| claim(with, name, |verdict| verdict == Verdict::Holds))
@@ -280,7 +285,8 @@ fn every_property_is_violated_by_a_scenario_or_excused() {
         for property in &family.properties {
             let is_violated =
                 family.entries().any(|entry| claim(entry, property.name, is_violated));
-            let excused = family.never_violated.iter().any(|(name, _)| *name == property.name);
+            let excused =
+                family.omissions.never_violated.iter().any(|(name, _)| *name == property.name);
             if !is_violated && !excused {
                 problems.push(format!("{}: nothing violates {}", family.name, property.name));
             }
@@ -288,7 +294,7 @@ fn every_property_is_violated_by_a_scenario_or_excused() {
                 problems.push(format!("{}: {} is violated after all", family.name, property.name));
             }
         }
-        for (name, why) in family.never_violated {
+        for (name, why) in family.omissions.never_violated {
             assert!(family.properties.iter().any(|property| property.name == *name), "{name}");
             assert!(why.ends_with('.'), "why is {name} never violated? {why}");
         }

@@ -26,7 +26,7 @@ fn accepted() -> Names {
     for family in &families {
         [family.name].iter().chain(family.aliases).for_each(|name| add("families", name));
         family.properties.iter().for_each(|property| add("properties", property.name));
-        family.safeguards.iter().for_each(|safeguard| add("safeguards", safeguard));
+        family.safeguards().iter().for_each(|safeguard| add("safeguards", safeguard));
     }
     for entry in entries(&families) {
         add("scenarios", entry.name);
@@ -79,8 +79,8 @@ fn definitions() -> String {
     for entry in entries(&families()) {
         let (name, rows, tier) = (entry.name, entry.rows, entry.tier);
         _ = writeln!(text, "{}: {}: {name} {rows:?} {tier:?}", entry.family, entry.section);
-        _ = writeln!(text, "  {}\n  {}", entry.question, entry.put_as);
-        _ = writeln!(text, "  {:?} {:?}", entry.environment.symmetry, entry.settings);
+        _ = writeln!(text, "  {}\n  {}", entry.question, entry.put_as());
+        _ = writeln!(text, "  {:?} {:?}", entry.environment.symmetry, entry.settings());
         for (statement, verdict) in &entry.claims {
             let (name, kind, sentence) = (statement.name, statement.kind, statement.sentence);
             _ = writeln!(text, "  {name} {verdict:?} ({kind:?}: {sentence})");

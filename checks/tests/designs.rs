@@ -30,7 +30,8 @@ fn all_designs_face_the_same_faults_with_all_their_safeguards() {
             }
             assert_eq!(conditions(design.name), expected, "{} {trial}", design.name);
             assert!(
-                of(design.name).settings == design.settings && of(design.name).without.is_empty()
+                of(design.name).settings() == design.settings
+                    && of(design.name).without().is_empty()
             );
         }
     }

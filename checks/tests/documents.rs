@@ -11,11 +11,11 @@ use holdfast_check::command::{CommandLine, Limits};
 use holdfast_check::document::{Pages, REWRITE, Records};
 use holdfast_check::scenarios::explore;
 use holdfast_cluster_file::Source;
-use holdfast_family::invariants::INVARIANTS;
-use holdfast_family::runs::RandomRuns;
 use holdfast_judge::data::Data;
 use holdfast_models::cluster::Tier;
 use holdfast_models::consistency::Guarantee;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::invariants::INVARIANTS;
 
 /// Names in snake case of other projects, each with its owner.
 const SNAKE_ELSEWHERE: &[(&str, &str)] = &[
@@ -188,11 +188,16 @@ fn the_examples_of_a_specification_have_the_settings_of_its_rules() {
         let replicas = (0..3).map(|id| format!("[[replicas]]\nid = {id}\npeers = \"a:1\"\n"));
         let head = format!("name = \"a\"\nkey = \"a\"\nprotocol = \"{}\"\n", family.name);
         let file = head + &replicas.collect::<String>();
-        let nodes = family.in_cluster_file(&Source::new(Path::new("a"), &file), &[]);
+        let nodes = holdfast_check::cluster_file::settings(
+            family,
+            &Source::new(Path::new("a"), &file),
+            &[],
+        );
         let nodes = nodes.expect("the file is valid").expect("nodes run the protocol");
         let nodes = family.configured(nodes.into_iter().map(|it| (it.flag.to_owned(), it.value)));
-        let (nodes, own) = (nodes.expect("the defaults are valid").settings(), &entry.settings);
-        let differing = nodes.iter().chain(own).filter(|it| nodes.contains(it) != own.contains(it));
+        let (nodes, own) = (nodes.expect("the defaults are valid").settings(), &entry.settings());
+        let differing =
+            nodes.iter().chain(*own).filter(|it| nodes.contains(it) != own.contains(it));
         let differing = differing.filter(|it| it.flag != "without" && !sizes.contains(&it.flag));
         let differing = differing.filter(|it| !changed.contains(&(scenario, it.flag)));
         problems.extend(differing.map(|it| format!("{scenario}: {} {}", it.flag, it.value)));
@@ -209,7 +214,6 @@ fn every_mentioned_scenario_and_property_exists() {
         "if-absent",
         "no-handler-panics",
         "model-checking",
-        "command-line",
         "scale-out",
         "long-tests",
         "seed-faults",
@@ -225,7 +229,7 @@ fn every_mentioned_scenario_and_property_exists() {
         known.insert(family.name.to_owned());
         known.extend(family.name.strip_prefix("multi-leader-").map(str::to_owned));
         known.extend(family.designs.iter().map(|it| it.name.to_owned()));
-        known.extend(family.safeguards.iter().cloned());
+        known.extend(family.safeguards().iter().map(|it| (*it).to_owned()));
         for choice in family.choices().into_iter().flatten() {
             known.insert(choice.name.to_owned());
             known.extend(choice.value);
@@ -245,7 +249,7 @@ fn every_mentioned_scenario_and_property_exists() {
     for entry in entries(&families) {
         known.insert(entry.name.to_owned());
         known.extend(entry.claims.iter().map(|(property, _)| property.name.to_owned()));
-        known.extend(entry.settings.iter().map(|setting| setting.value.clone()));
+        known.extend(entry.settings().iter().map(|setting| setting.value.clone()));
     }
     let is_judged = |word: &str| word.parse::<Data>().is_ok();
     let is_known =
@@ -272,7 +276,7 @@ fn every_scenario_property_and_theorem_in_a_command_exists() {
                     || check(&[&["explain"], &words[1..]].concat()).code == 0
             }
             ["reenact", name, ..] => {
-                find(&families, name).is_ok() || holdfast_products::find(name).is_some()
+                find(&families, name).is_ok() || holdfast_databases::products::find(name).is_some()
             }
             ["prove", theorem] => theorems.contains(&theorem),
             _ => continue,
@@ -300,7 +304,7 @@ fn every_mentioned_flag_and_every_command_of_a_package_exists() {
     // This adds `--help`.
     program.build();
     // This package cannot link the other programs, so their flags are looked up in their sources.
-    let others = ["impl/src/cli", "checks/mutation/seed-faults/src"];
+    let others = ["impl/src/cli", "checks/mutation/seed-faults"];
     let others = others.iter().flat_map(|folder| files(&root().join(folder), "rs"));
     let (others, known) = (String::from_iter(others.map(|file| text(&file))), flags(&program));
     let is_known = |flag: &str| {

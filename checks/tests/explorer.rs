@@ -6,7 +6,7 @@ use std::net::{TcpListener, TcpStream};
 use std::thread;
 use std::time::Duration;
 
-use holdfast_check::catalog::{Entry, entries, families};
+use holdfast_check::catalog::{AnyScenario, entries, families};
 use holdfast_check::report::known_for;
 use holdfast_models::cluster::{Cluster, Verdict, preparation};
 use holdfast_models::single_leader::scenarios::SECTIONS;
@@ -59,7 +59,7 @@ fn discovery<'a>(properties: &'a Value, name: &str) -> Option<&'a str> {
 fn a_counterexample_of_each_protocol_is_shown_on_both_pages() {
     let Some(mut browser) = Browser::start() else { return };
     for family in families() {
-        let counterexample = |entry: &Entry| match entry.claims[known_for(entry)] {
+        let counterexample = |entry: &AnyScenario| match entry.claims[known_for(entry)] {
             (property, Verdict::Violated { steps: steps @ 4.. }) if property.kind.is_safety() => {
                 Some((steps, entry.name, property.name))
             }

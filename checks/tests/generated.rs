@@ -38,7 +38,7 @@ fn a_plan_accounts_for_every_pair_and_is_always_the_same() {
 fn a_world_has_the_settings_of_nodes_and_promises_progress() {
     let families = families();
     let world = find(&families, "single-leader:crash").expect("it has that feature");
-    let settings: Vec<_> = world.settings.iter().map(|it| (it.flag, it.value.as_str())).collect();
+    let settings: Vec<_> = world.settings().iter().map(|it| (it.flag, it.value.as_str())).collect();
     let of_nodes = [
         ("persistence", "in-parallel"),
         ("rejoin", "in-doubt"),

@@ -1,7 +1,7 @@
 //! Tests that the three invariants detect bugs in the handlers of every protocol, and that all
 //! commands mean the same by their names.
 
-use holdfast_check::explore::{End, Explorable, SearchOptions, Sought};
+use holdfast_check::explore::{AnyCluster, End, SearchOptions, Sought};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::designs::A_WRITE;
 use holdfast_cluster::invariants::Replicated;
@@ -13,7 +13,6 @@ use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings, R
 use holdfast_contract::settings::{Deployed, Deployment};
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, ReplicaSet, Timestamp};
 use holdfast_single_leader::SingleLeader;
-use holdfast_space::any::AnyCluster;
 
 use crate::support::binary::check;
 use crate::support::supervised::supervised;

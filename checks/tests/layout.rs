@@ -45,6 +45,7 @@ fn the_search_and_the_guarantees_name_no_protocol() {
     for folder in [
         "models/cluster/src",
         "models/contract/src",
+        "models/reference/src/consistency",
         "checks/engine/search/src",
         "checks/engine/space/src",
     ] {
@@ -82,7 +83,8 @@ fn all_protocols_have_the_same_rooms() {
         // The sharded protocol has no theorem, no single-replica check and no generated scenarios.
         let others = ["/proof", "/single_replica", "/promises.rs"];
         found.retain(|path| !others.iter().any(|room| path.ends_with(room)));
-        let rooms = ["check", "config", "family", "lib.rs", "machine", "scenarios"];
+        let found = Vec::from_iter(found.iter().map(|path| path.trim_end_matches(".rs")));
+        let rooms = ["check", "config", "definition", "lib", "machine", "scenarios"];
         assert_eq!(found, rooms.map(|room| name(&folder.join(room))));
     }
 }

@@ -1,16 +1,15 @@
 //! Tests of protocols and properties that panic: the result is "panicked" with a trace, never a
 //! success.
 
-use std::sync::Arc;
-
 use crate::support::fragile::{Fragile, Where, cluster};
-use crate::support::supervised::supervised;
-use holdfast_check::catalog::{Entry, families, find};
+use crate::support::supervised::{erased, supervised};
+use holdfast_check::catalog::{families, find};
 use holdfast_check::command::Limits;
-use holdfast_check::explore::{End, Engine, Explorable, Exploration, SearchOptions, Sought, Trace};
+use holdfast_check::explore::{End, Engine, Exploration, SearchOptions, Sought, Trace};
 use holdfast_check::report::{Format, status, write};
 use holdfast_check::scenarios::explore;
 use holdfast_check::verdict::{Finding, Judgement, Statement, Status};
+use holdfast_cluster::definition::Definition;
 use holdfast_models::cluster::{Cluster, Property, Verdict, View, demand};
 
 const ANSWERED: Property<Fragile> =
@@ -39,10 +38,13 @@ const STEP_JUDGE_PANICS: Property<Fragile> =
     });
 
 fn explored(cluster: &Cluster<Fragile>, sought: &Sought, threads: usize) -> Exploration {
-    supervised(|ticket| cluster.explore(sought, SearchOptions::default().threads(threads), ticket))
+    supervised(|ticket| {
+        erased(cluster).explore(sought, SearchOptions::default().threads(threads), ticket)
+    })
 }
 
 fn judged(cluster: &Cluster<Fragile>, exploration: Exploration) -> Judgement {
+    let cluster = erased(cluster);
     let claims = cluster.properties.iter().map(|property| (Statement::of(property), None));
     Judgement::new(exploration, claims)
 }
@@ -118,7 +120,7 @@ fn panics_are_found_where_stateright_finds_them() {
     for cluster in broken_handlers.into_iter().chain(broken_judges) {
         let sought = Sought::Everything;
         let reference = supervised(|ticket| {
-            cluster.explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
+            erased(&cluster).explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
         });
         let found = explored(&cluster, &sought, 1);
         assert_eq!(panicked(&found), panicked(&reference));
@@ -173,11 +175,10 @@ fn every_report_of_a_panic_says_so() {
     let families = families();
     let usual = find(&families, "asynchronous-failover").expect("the table has it");
     let cluster = cluster(Where::SecondRequest, vec![ANSWERED]);
-    let entry = Entry {
-        claims: vec![(Statement::of(&ANSWERED), Verdict::Reached)],
-        cluster: Arc::new(cluster),
-        ..usual.clone()
-    };
+    let mut entry = usual.with_cluster(erased(&cluster));
+    let definition = Definition::<Fragile>::new(usual.family, &[], |_, _| panic!("nobody asks"));
+    entry.definition = Box::leak(Box::new(definition.erased()));
+    entry.claims = vec![(Statement::of(&entry.properties[0]), Verdict::Reached)];
     let outcomes = explore(vec![usual, &entry], &Limits::default(), false);
     assert_eq!(outcomes[0].judgement.status(), Status::Fine, "the other is not touched by it");
     assert_eq!(status(&outcomes).exit_code(), 4);
@@ -200,7 +201,7 @@ fn a_walk_ends_at_a_panic_with_its_trace() {
     {
         let cluster =
             cluster(place, vec![Property::invariant("all-is-well", "All is well.", |_| true)]);
-        let walked = supervised(|ticket| cluster.walk(0..200, 50, &[0], ticket));
+        let walked = supervised(|ticket| erased(&cluster).walk(0..200, 50, &[0], ticket));
         assert_eq!(walked.panicked.map(|(_, trace)| trace.steps()), steps);
     }
 }

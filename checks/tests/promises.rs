@@ -8,8 +8,7 @@ use holdfast_cluster::script::{client, delete, read, write};
 use holdfast_cluster::{
     Client, Conditions, Crash, Environment, Property, Stage, Verdict, preparation,
 };
-use holdfast_family::family::Protocols;
-use holdfast_family::promised::is_checked;
+use holdfast_databases::products::{Chosen, PRODUCTS};
 use holdfast_models::leaderless::Leaderless;
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
@@ -22,7 +21,9 @@ use holdfast_models::settings::limits::{
 use holdfast_models::settings::{Configured, Deployed, Deployment, GivenUp};
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_products::{Chosen, PRODUCTS};
+use holdfast_scenarios::promised::is_checked;
+
+use crate::support::defined::Defined;
 
 macro_rules! of_all {
     ($find:ident) => {
@@ -40,25 +41,26 @@ macro_rules! of_all {
 
 #[test]
 fn every_property_says_where_it_is_promised() {
-    fn silent<P: Protocols>() -> Vec<String> {
-        let listed = || P::promises().iter().flat_map(|promise| promise.properties);
-        let silent = P::properties().into_iter().filter(|it| listed().all(|of| of.name != it.name));
-        silent.map(|property| format!("{}: {}", P::NAME, property.name)).collect()
+    fn silent<P: Defined>() -> Vec<String> {
+        let listed = || P::PROMISES.iter().flat_map(|promise| promise.properties);
+        let silent =
+            P::definition().properties.iter().filter(|it| listed().all(|of| of.name != it.name));
+        silent.map(|property| format!("{}: {}", P::definition().name, property.name)).collect()
     }
     assert_eq!(of_all!(silent), Vec::<String>::new());
 }
 
 #[test]
 fn no_scenario_violates_what_its_settings_promise() {
-    fn broken<P: Protocols>() -> Vec<String> {
+    fn broken<P: Defined>() -> Vec<String> {
         let mut broken = Vec::new();
-        for scenario in P::sections().iter().flat_map(|section| section.scenarios) {
+        for scenario in P::definition().scenarios() {
             let conditions = Conditions::of(scenario.environment, scenario.clients);
-            if !is_checked(&scenario.protocol, &conditions) {
+            if !is_checked((P::definition(), &scenario.protocol), &conditions) {
                 continue;
             }
             let made =
-                P::promises().iter().filter(|it| it.is_made(&scenario.protocol, &conditions));
+                P::PROMISES.iter().filter(|it| it.is_made(scenario.protocol.typed(), &conditions));
             for promised in made.flat_map(|promise| promise.properties) {
                 let mut claims =
                     scenario.verdicts.iter().filter(|(it, _)| it.name == promised.name);
@@ -86,8 +88,9 @@ fn troubles() -> [Conditions; 3] {
 }
 
 /// All configurations of `nodes` nodes with up to two chosen settings, each with a description.
-fn pairs<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
-    let (deployment, repertoire) = (Deployment::<P>::of(), P::repertoire().expect("nodes run it"));
+fn pairs<P: Defined + Deployed>(nodes: u8) -> Vec<(String, P)> {
+    let (deployment, repertoire) =
+        (Deployment::<P>::of(), P::definition().repertoire.as_ref().expect("nodes run it"));
     let mut choices = Vec::new();
     for setting in deployment.settings() {
         let listed = repertoire.values.iter().filter(|(name, _)| *name == setting.name);
@@ -105,7 +108,7 @@ fn pairs<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
 
 /// Every combination of the named values of each checked design's knobs that `nodes` nodes accept,
 /// with a description. Sizes are 1 and 2.
-fn listed<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
+fn listed<P: Defined + Deployed>(nodes: u8) -> Vec<(String, P)> {
     let (deployment, mut all) = (Deployment::<P>::of(), Vec::new());
     for design in P::CHECKED.designs {
         let mut combinations =
@@ -142,7 +145,7 @@ fn listed<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
 
 #[test]
 fn the_checked_designs_have_the_rows_of_the_table_and_the_defaults_and_no_hazard() {
-    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+    fn wrong<P: Defined + Deployed>() -> Vec<String> {
         let deployment = Deployment::<P>::of();
         let rows =
             <P as Deployed>::DESIGNS.iter().map(|it| (it.name.to_owned(), it.settings.clone()));
@@ -155,16 +158,17 @@ fn the_checked_designs_have_the_rows_of_the_table_and_the_defaults_and_no_hazard
             deployment.unchecked(policy).is_some() || P::HAZARDS.iter().any(is_hazard)
         };
         let all = rows.chain(defaults).chain(listed::<P>(4));
-        all.filter(is_wrong).map(|(name, _)| format!("{}: {name}", P::NAME)).collect()
+        all.filter(is_wrong).map(|(name, _)| format!("{}: {name}", P::definition().name)).collect()
     }
     assert_eq!(of_all!(wrong), Vec::<String>::new());
 }
 
 #[test]
 fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
-    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+    fn wrong<P: Defined + Deployed>() -> Vec<String> {
         let (deployment, families) = (Deployment::<P>::of(), holdfast_check::catalog::families());
-        let family = holdfast_check::catalog::family(&families, P::NAME).expect("it is built");
+        let family =
+            holdfast_check::catalog::family(&families, P::definition().name).expect("it is built");
         let (generated, table) =
             (family.generated().expect("nodes run it"), <P as Configured>::table());
         let mut missing = Vec::from_iter(P::CHECKED.designs.iter().chain(P::CHECKED.presets));
@@ -172,9 +176,13 @@ fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
         let mut wrong = Vec::new();
         for seed in 0..640 {
             let run = generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
-            let chosen = Vec::from_iter(run.settings.iter().map(|it| (it.flag, it.value.as_str())));
+            let chosen =
+                Vec::from_iter(run.settings().iter().map(|it| (it.flag, it.value.as_str())));
             let policy = table.read(chosen).expect("the settings were printed");
-            if !is_checked(&policy, &Conditions::of(run.environment, run.clients)) {
+            if !is_checked(
+                (P::definition(), &run.protocol),
+                &Conditions::of(run.environment, run.clients),
+            ) {
                 wrong.push(format!("{}: {:?}", run.name, deployment.unchecked(&policy)));
             }
             let has = |(name, value): &(&str, &str)| {
@@ -230,14 +238,14 @@ fn guarantees<P: Deployed>() -> impl Iterator<Item = &'static str> {
     GUARANTEES.into_iter().filter(move |it| has_a_log || *it != PROGRESS)
 }
 
-fn is_demanded<P: Protocols>(policy: &P, guarantee: &str, under: &Conditions) -> bool {
-    let made = P::promises().iter().filter(|promise| promise.is_made(policy, under));
+fn is_demanded<P: Defined>(policy: &P, guarantee: &str, under: &Conditions) -> bool {
+    let made = P::PROMISES.iter().filter(|promise| promise.is_made(policy, under));
     let mut names = made.flat_map(|promise| promise.properties).map(|it| it.name);
     names.any(|it| it == guarantee || (it, guarantee) == (LINEARIZABILITY, FRESH_READS))
 }
 
-fn first_members<P: Protocols>(policy: &P) -> ReplicaSet {
-    let members = P::table().and_then(|it| Some(it.find("members")?.text(policy)));
+fn first_members<P: Defined + Configured>(policy: &P) -> ReplicaSet {
+    let members = P::table().find("members").map(|it| it.text(policy));
     let ids = members.iter().flat_map(|it| it.split(',')).filter_map(|it| it.parse().ok());
     let members: ReplicaSet = ids.map(ReplicaId).collect();
     if members.is_empty() { ReplicaSet::first(policy.replicas()) } else { members }
@@ -245,7 +253,7 @@ fn first_members<P: Protocols>(policy: &P) -> ReplicaSet {
 
 #[test]
 fn every_guarantee_is_either_checked_or_withheld_by_a_limit() {
-    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+    fn wrong<P: Defined + Deployed>() -> Vec<String> {
         let mut wrong = Vec::new();
         for (chosen, policy) in
             [2, 3, 5].into_iter().flat_map(|it| [listed::<P>(it), pairs(it)].concat())
@@ -265,35 +273,36 @@ fn every_guarantee_is_either_checked_or_withheld_by_a_limit() {
 
 #[test]
 fn each_limit_applies_in_a_scenario_that_violates_its_guarantee() {
-    fn is_shown<P: Protocols + Deployed>(limit: &GivenUp) -> bool {
-        let mut scenarios = P::sections().iter().flat_map(|section| section.scenarios);
+    fn is_shown<P: Defined + Deployed>(limit: &GivenUp) -> bool {
+        let mut scenarios = P::definition().scenarios();
         let Some(scenario) = scenarios.find(|it| it.name == limit.scenario) else { return false };
-        let is_violation = |(property, verdict): &(Property<P>, Verdict)| {
+        let is_violation = |(property, verdict): &(Property<_>, Verdict)| {
             let name = if property.name == SURVIVORS_SERVE { PROGRESS } else { property.name };
             name == limit.property && matches!(verdict, Verdict::Violated { .. })
         };
-        let members = first_members(&scenario.protocol);
+        let policy: &P = scenario.protocol.typed();
+        let members = first_members(policy);
         let faults = Conditions::of(scenario.environment, scenario.clients).for_limits(members);
         let lost = preparation(scenario.clients).iter().filter_map(|stage| match *stage {
             Stage::Crash(id, Crash::Permanent) => Some(ReplicaId(id)),
             _ => None,
         });
         let down = lost.chain(scenario.environment.down.iter()).collect();
-        let withheld = scenario.protocol.withheld(&faults.leaving(down, members));
+        let withheld = policy.withheld(&faults.leaving(down, members));
         scenario.verdicts.iter().any(is_violation)
             && withheld.iter().any(|it| (it.property, it.when) == (limit.property, limit.when))
     }
-    fn unshown<P: Protocols + Deployed>() -> Vec<String> {
+    fn unshown<P: Defined + Deployed>() -> Vec<String> {
         let all = P::hazards_and_limits().flat_map(Limit::given_up);
         let unshown = all.filter(|it| !is_shown::<P>(it));
-        unshown.map(|it| format!("{}: {it:?}", P::NAME)).collect()
+        unshown.map(|it| format!("{}: {it:?}", P::definition().name)).collect()
     }
     assert_eq!(of_all!(unshown), Vec::<String>::new());
 }
 
 #[test]
 fn nodes_name_each_guarantee_of_the_defaults_that_their_settings_give_up() {
-    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+    fn wrong<P: Defined + Deployed>() -> Vec<String> {
         let mut wrong = Vec::new();
         for nodes in [3, 5] {
             let usual = Deployment::<P>::of().read(nodes, &[]).expect("defaults fit");
@@ -328,7 +337,7 @@ fn leaderless_nodes_warn_that_they_do_not_converge_without_anti_entropy() {
 
 #[test]
 fn warnings_name_a_setting_and_a_counterexample_and_defaults_get_no_other() {
-    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+    fn wrong<P: Defined + Deployed>() -> Vec<String> {
         let (deployment, families) = (Deployment::<P>::of(), holdfast_check::catalog::families());
         let defaults = (1..=7).filter_map(|nodes| deployment.read(nodes, &[]).ok());
         let mut wrong: Vec<_> = defaults.flat_map(|usual| usual.gives_up()).collect();
@@ -341,7 +350,7 @@ fn warnings_name_a_setting_and_a_counterexample_and_defaults_get_no_other() {
                 wrong.push(warning);
             }
         }
-        wrong.iter().map(|warning| format!("{}: {warning:?}", P::NAME)).collect()
+        wrong.iter().map(|warning| format!("{}: {warning:?}", P::definition().name)).collect()
     }
     assert_eq!(of_all!(wrong), Vec::<String>::new());
 }

@@ -5,7 +5,8 @@ use std::io::Write;
 use std::process::Command;
 
 use holdfast_check::catalog::{entries, families};
-use holdfast_family::trial::Fate;
+use holdfast_check::statements;
+use holdfast_check::statements::Fate;
 use holdfast_models::cluster::Verdict;
 use holdfast_models::single_leader::proof::{Entry, REPLICATED_LOG};
 use holdfast_prove::prelude::*;
@@ -40,7 +41,7 @@ fn states_refute_a_wrong_statement_and_no_proved_one() {
     let mut tried = 0;
     for family in families() {
         for theorem in family.theorems {
-            let Some(trial) = (family.tried)(theorem, 300) else { continue };
+            let Some(trial) = statements::tried(&family, theorem, 300) else { continue };
             assert!(trial.explored.len() > 1, "{}: {:?}", theorem.name, trial.explored);
             for (statement, fate) in trial.statements {
                 let is_refuted = matches!(fate, Fate::Refuted { .. });
@@ -53,7 +54,7 @@ fn states_refute_a_wrong_statement_and_no_proved_one() {
 
     let families = families();
     let family = families.iter().find(|family| family.name == "single-leader");
-    let trial = (family.expect("it is listed").tried)(&NOTHING_IS_COMMITTED, 3_000);
+    let trial = statements::tried(family.expect("it is listed"), &NOTHING_IS_COMMITTED, 3_000);
     let [(_, Fate::Refuted { trace, broken_for, .. })] =
         &trial.expect("states show it").statements[..]
     else {
@@ -140,14 +141,14 @@ fn no_scenario_contradicts_a_theorem() {
     let families = families();
     let mut covered = BTreeSet::new();
     for entry in entries(&families) {
-        for (property, theorem) in &entry.proved {
+        for (property, theorem) in &entry.proved() {
             let claim = entry.claims.iter().find(|(statement, _)| statement.name == *property);
             let (_, verdict) = claim.expect("only claimed properties are listed");
             assert_eq!(*verdict, Verdict::Holds, "{}: {property}, by {}", entry.name, theorem.name);
             covered.insert((theorem.name, *property));
         }
-        let is_unsafe = !entry.without.is_empty();
-        assert!(entry.proved.is_empty() || !is_unsafe, "{} lacks a safeguard", entry.name);
+        let is_unsafe = !entry.without().is_empty();
+        assert!(entry.proved().is_empty() || !is_unsafe, "{} lacks a safeguard", entry.name);
     }
     assert!(covered.len() > 8, "theorems cover only {covered:?}");
 }

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use holdfast_ask::Decision;
 use holdfast_check::catalog::{Configuration, families, family};
 use holdfast_check::command::Limits;
 use holdfast_check::explore::{SearchOptions, Sought, Supervisor};
+use holdfast_scenarios::decision::Decision;
 
 use crate::support::binary::check;
 use crate::support::sample::few;
@@ -60,10 +60,10 @@ fn configured(words: &str) -> Configuration {
 fn violated(configuration: &Configuration) -> BTreeSet<&'static str> {
     let supervisor = Supervisor::new(4 << 30);
     let mut violated = BTreeSet::new();
-    for world in configuration.small_worlds().expect("its limits fit").explored {
+    for world in configuration.small_worlds().expect("its limits fit") {
         let ticket = supervisor.watch(Duration::from_secs(1));
         let found = world.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
-        let judged = world.statements.iter().zip(&found.traces);
+        let judged = world.statements().zip(&found.traces);
         let broken = judged.filter(|(what, trace)| what.kind.is_safety() && trace.is_some());
         violated.extend(broken.map(|(what, _)| what.name));
     }

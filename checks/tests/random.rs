@@ -4,14 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use holdfast_check::catalog::{families, family, find};
-use holdfast_check::explore::Explorable;
+use holdfast_check::explore::AnyCluster;
 use holdfast_check::verdict::Statement;
 use holdfast_cluster::{Cluster, Conditions, Property, Tier, Verdict};
-use holdfast_family::generated::random::Options;
-use holdfast_family::runs::RandomRuns;
 use holdfast_laws::shape::{listed, shapes};
 use holdfast_models::single_leader::{Safeguard, Safeguards, SingleLeader};
-use holdfast_space::any::AnyCluster;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::generated::random::Options;
 use holdfast_space::random::LongRun;
 use serde_json::Value;
 
@@ -68,12 +67,12 @@ fn long_runs_find_ten_missing_safeguards_with_traces_of_at_most_forty_steps() {
         let is_deep = |(statement, verdict): &(Statement, Verdict)| {
             statement.kind.is_safety() && matches!(verdict, Verdict::Violated { steps: 10.. })
         };
-        let (Some(property), [safeguard]) =
-            (entry.claims.iter().rposition(is_deep), &entry.without[..])
+        let without = entry.without();
+        let (Some(property), &[safeguard]) = (entry.claims.iter().rposition(is_deep), &without[..])
         else {
             continue;
         };
-        let cluster = entry.cluster.any().expect("it is a scenario");
+        let cluster = &entry.cluster;
         let runs = (0..20).map(|seed| LongRun::new(cluster, &[property], seed));
         let mut runs = runs.take_while(|_| found.len() < 10 && !found.contains_key(safeguard));
         if let Some(counterexample) = runs.find_map(|it| it.counterexample(300)) {
@@ -90,7 +89,7 @@ fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
         let long_runs = (0..320).flat_map(|seed| generated.world(&format!("seed={seed}")));
         let sizes: BTreeSet<_> = long_runs.map(|it| it.cluster.columns()).collect();
         let drawn = generated.walked();
-        let settings: BTreeSet<_> = drawn.iter().map(|it| format!("{:?}", it.settings)).collect();
+        let settings: BTreeSet<_> = drawn.iter().map(|it| format!("{:?}", it.settings())).collect();
         let checked = drawn.iter().filter(|it| it.property("answers-are-allowed").is_ok()).count();
         assert!(
             sizes.len() >= 7 && settings.len() >= 15 && checked >= 8,
@@ -117,7 +116,7 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
         for seed in 0..RandomRuns::Drawn(generated.clone()).usual_count() {
             let drawn =
                 generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
-            let cluster = drawn.cluster.any().expect("it has a cluster");
+            let cluster = drawn.cluster;
             cluster.inputs(seed, Options::USUAL.steps, &mut |input, readings, _| {
                 shapes(input, readings).iter().for_each(|it| _ = missing.remove(it.as_str()));
             });
@@ -128,11 +127,11 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
         // A timer has no content to vary, so it is enough that a scenario of `check` fires it.
         for entry in family.entries().filter(|entry| entry.tier == Tier::Quick) {
             let is_timer = |shape: &&str| shape.starts_with("timer: ");
-            let Some(cluster) = entry.cluster.any().filter(|_| missing.iter().any(is_timer)) else {
-                continue;
-            };
+            if !missing.iter().any(is_timer) {
+                break;
+            }
             for seed in 0..40 {
-                cluster.inputs(seed, 50, &mut |input, readings, _| {
+                entry.cluster.inputs(seed, 50, &mut |input, readings, _| {
                     let shapes = shapes(input, readings);
                     shapes
                         .iter()
@@ -146,7 +145,7 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
     }
     assert!(
         never_delivered.is_empty(),
-        "draw these in checks/family/src/generated/drawn: {never_delivered:#?}"
+        "draw these in checks/scenarios/src/generated/drawn: {never_delivered:#?}"
     );
 }
 

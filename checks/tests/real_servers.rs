@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use holdfast_servers::{installed::differences, names};
+use holdfast_databases::servers::{installed::differences, names};
 
 use crate::support::binary::{check, command, ran};
 

@@ -6,10 +6,9 @@ use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpStream, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_check::explore::{Explorable, SearchOptions, Sought};
+use holdfast_check::explore::{AnyCluster, SearchOptions, Sought};
 use holdfast_check::verdict::{Judgement, Statement, Status};
 use holdfast_models::cluster::script::{client, read, write};
 use holdfast_models::cluster::{
@@ -204,8 +203,8 @@ fn a_run_that_loses_a_write_becomes_a_scenario_that_loses_it() {
 
 #[test]
 fn the_printed_scenario_is_explored_with_the_same_findings() {
-    let scenario = &table::SECTION.scenarios[0];
-    let cluster: Arc<dyn Explorable> = Arc::new(Cluster::new(scenario));
+    let scenario = table::SECTION.scenarios[0].erased();
+    let cluster = AnyCluster(Cluster::new(&scenario));
     let explored =
         supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket));
     let claims = scenario.verdicts.iter();

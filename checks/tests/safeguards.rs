@@ -4,12 +4,13 @@
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use holdfast_check::catalog::{Entry, Family, Safeguarded, families};
-use holdfast_check::explore::Storage;
+use holdfast_check::catalog::{AnyScenario, Family, families};
+use holdfast_check::explore::{Resources, Storage};
 use holdfast_check::report::steps;
-use holdfast_check::schedule::{Allowance, Resources, run};
+use holdfast_check::schedule::{Allowance, Schedule, run};
 use holdfast_check::verdict::{Judgement, Status};
-use holdfast_models::cluster::{Tier, Verdict};
+use holdfast_cluster::definition::WITHOUT;
+use holdfast_cluster::{Scenario, Tier, Verdict};
 
 use crate::support::sample::some;
 
@@ -23,8 +24,8 @@ const LIMITS: Resources = Resources {
 const TIME: Duration = Duration::from_mins(10);
 
 /// The violations that remain, as text.
-fn told(entry: &Entry, judgement: &Judgement) -> String {
-    let (name, safeguards) = (entry.name, entry.without.join(" "));
+fn told(entry: &AnyScenario, judgement: &Judgement) -> String {
+    let (name, safeguards) = (entry.name, entry.without().join(" "));
     let mut text = format!("{name} with {safeguards}: {:?}\n", judgement.exploration.end);
     for judged in judgement.judged.iter().filter(|judged| !judged.is_fine()) {
         let path = judged.trace.as_ref().map(steps).unwrap_or_default();
@@ -34,16 +35,29 @@ fn told(entry: &Entry, judgement: &Judgement) -> String {
     text
 }
 
-fn quick(family: &Family) -> impl Iterator<Item = (&Entry, &Safeguarded)> {
-    let quick = family.entries().filter(|entry| entry.tier == Tier::Quick);
-    quick.filter_map(|entry| entry.safeguarded.as_ref().map(|safeguarded| (entry, safeguarded)))
+/// The quick scenarios in which exactly one safeguard is off.
+fn quick(family: &Family) -> impl Iterator<Item = &AnyScenario> {
+    family.entries().filter(|entry| entry.tier == Tier::Quick && entry.without().len() == 1)
+}
+
+/// The same scenario with all safeguards. It claims that what `entry` violates holds.
+fn safeguarded(entry: &AnyScenario) -> AnyScenario {
+    let table = entry.definition.settings.as_ref().expect("it has settings");
+    let mut told = table.differences(&entry.protocol);
+    told.retain(|(name, _)| *name != WITHOUT);
+    let protocol = table.choose(told.iter().map(|(name, value)| (*name, value.as_str())));
+    let written = entry.definition.scenarios().find(|it| it.name == entry.name).expect(entry.name);
+    let violated = written.verdicts.iter().filter(|it| matches!(it.1, Verdict::Violated { .. }));
+    let verdicts = Vec::leak(violated.map(|it| (it.0, Verdict::Holds)).collect());
+    let scenario = Scenario { protocol: protocol.expect(entry.name), verdicts, ..*written };
+    AnyScenario::of(entry.definition, entry.section, &scenario)
 }
 
 #[test]
 fn each_safeguard_is_off_in_a_quick_scenario() {
     for family in families() {
-        for safeguard in &family.safeguards {
-            let is_missing = |(entry, _): (&Entry, _)| entry.without.contains(safeguard);
+        for safeguard in family.safeguards() {
+            let is_missing = |entry: &AnyScenario| entry.without().contains(safeguard);
             assert!(quick(&family).any(is_missing), "{}: {safeguard}", family.name);
         }
     }
@@ -52,15 +66,13 @@ fn each_safeguard_is_off_in_a_quick_scenario() {
 #[test]
 fn violations_disappear_when_the_safeguard_is_on() {
     let families = families();
-    let safeguarded: Vec<_> = some(families.iter().flat_map(quick), 10);
-    let jobs: Vec<_> = safeguarded
-        .iter()
-        .map(|(_, with)| with.job(Some(Verdict::Holds), Allowance::Own(TIME)))
-        .collect();
-    let judgements = run(&jobs, LIMITS, &(), &mut ());
-    let pairs = safeguarded.iter().zip(&judgements);
+    let entries: Vec<_> = some(families.iter().flat_map(quick), 10);
+    let safeguarded = Vec::from_iter(entries.iter().copied().map(safeguarded));
+    let schedule =
+        Schedule { resources: LIMITS, time: &|_| Allowance::Own(TIME), ends_early: false };
+    let judgements = run(&Vec::from_iter(&safeguarded), schedule, &(), &mut ());
+    let pairs = entries.iter().zip(&judgements);
     let differing = pairs.filter(|(_, judgement)| judgement.status() != Status::Fine);
-    let differing: String =
-        differing.map(|((entry, _), judgement)| told(entry, judgement)).collect();
+    let differing: String = differing.map(|(entry, judgement)| told(entry, judgement)).collect();
     assert!(differing.is_empty(), "\n{differing}");
 }

@@ -1,8 +1,6 @@
 //! `check ask --save NAME` prints a scenario that compiles, and that claims what exploring finds.
 
-use std::sync::Arc;
-
-use holdfast_check::explore::{Explorable, SearchOptions, Sought};
+use holdfast_check::explore::{AnyCluster, SearchOptions, Sought};
 use holdfast_check::verdict::{Judgement, Statement, Status};
 use holdfast_models::cluster::script::{client, write};
 use holdfast_models::cluster::{Cluster, Environment, FaultBudget, Section, scenarios};
@@ -44,8 +42,8 @@ fn a_saved_question_is_a_scenario_that_finds_the_same() {
     assert_eq!((asked.code, asked.err.as_str()), (1, ""), "{}", asked.out);
     assert!(include_str!("saved.rs").contains(&asked.out), "{}", asked.out);
 
-    let scenario = &table::SECTION.scenarios[0];
-    let cluster: Arc<dyn Explorable> = Arc::new(Cluster::new(scenario));
+    let scenario = table::SECTION.scenarios[0].erased();
+    let cluster = AnyCluster(Cluster::new(&scenario));
     let explored =
         supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket));
     let claims = scenario.verdicts.iter();

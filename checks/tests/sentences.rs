@@ -1,13 +1,13 @@
 //! Tests that properties cover all that their sentences say: a known bug violates them with other
 //! requests than its scenario has, too.
 
-use holdfast_check::explore::{Explorable, SearchOptions, Sought};
+use holdfast_check::explore::{SearchOptions, Sought};
 use holdfast_models::cluster::script::{Limited, add, call, client, delete, read, write};
 use holdfast_models::cluster::{Client, Cluster, Directive, Narrate, Section, Stage};
 use holdfast_models::multi_leader::locking;
 use holdfast_models::single_leader;
 
-use crate::support::supervised::supervised;
+use crate::support::supervised::{erased, supervised};
 
 fn is_violated<P: Narrate>(
     sections: &[Section<P>],
@@ -18,7 +18,7 @@ fn is_violated<P: Narrate>(
     let mut cluster = Cluster { clients, ..Cluster::new(found.expect(scenario)) };
     cluster.properties.retain(|it| it.name == property);
     supervised(|ticket| {
-        cluster.explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
+        erased(&cluster).explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
     })
     .traces[0]
         .is_some()

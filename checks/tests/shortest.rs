@@ -6,7 +6,7 @@ use std::collections::{HashMap, VecDeque};
 use crate::support::quick::{FAMILIES, ONE_IN, of_size};
 use crate::support::sample::least;
 use crate::support::supervised::{counting, supervised};
-use holdfast_check::catalog::{Entry, find};
+use holdfast_check::catalog::{AnyScenario, find};
 use holdfast_check::explore::Exploration;
 use holdfast_models::cluster::{Cluster, Property, Scenario, State};
 use holdfast_models::protocol::Protocol;
@@ -61,8 +61,8 @@ fn cluster(scenario: &Scenario<SingleLeader>) -> Cluster<SingleLeader> {
     cluster
 }
 
-fn explored(entry: &Entry, threads: usize) -> Exploration {
-    supervised(|ticket| counting(&*entry.cluster, threads, ticket))
+fn explored(entry: &AnyScenario, threads: usize) -> Exploration {
+    supervised(|ticket| counting(&entry.cluster, threads, ticket))
 }
 
 #[test]

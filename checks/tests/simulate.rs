@@ -69,3 +69,19 @@ fn long_walks_have_hundreds_of_steps_and_keep_the_promises() {
     };
     assert!(steps > 300 * walks, "{}", walked.out);
 }
+
+#[test]
+fn walks_of_default_settings_violate_no_guarantee() {
+    for family in holdfast_check::catalog::families() {
+        let walked = check(&["simulate", "--walks", "3", "--threads", "1", family.name]);
+        let is_fine = walked.code == 0 || walked.out.ends_with(" 0 of them guaranteed\n");
+        assert!(is_fine, "{}: {}{}", family.name, walked.out, walked.err);
+    }
+}
+
+#[test]
+fn walks_check_the_properties_that_only_scenarios_name() {
+    let walked =
+        check(&["simulate", "--walks", "20", "--property", "keys-hold-one-kind", "convergent"]);
+    assert!(walked.out.contains("keys-hold-one-kind violated"), "{}{}", walked.out, walked.err);
+}

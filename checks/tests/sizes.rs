@@ -6,19 +6,19 @@ use holdfast_check::catalog::{families, family};
 use holdfast_cluster::erased::typed_input;
 use holdfast_contract::protocol::{Effects, Input, Readings};
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
-use holdfast_family::family::Protocols;
-use holdfast_family::generated::random::Options;
-use holdfast_family::runs::RandomRuns;
 use holdfast_models::leaderless::{Leaderless, Message, Piece};
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::single_leader::SingleLeader;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::generated::random::Options;
 
+use crate::support::defined::Defined;
 use crate::support::files::{files, name, root, text};
 
 /// A step that a random run is about to take.
-struct Step<'a, P: Protocols> {
+struct Step<'a, P: Defined> {
     protocol: &'a P,
     me: ReplicaId,
     replica: &'a P::Replica,
@@ -26,7 +26,7 @@ struct Step<'a, P: Protocols> {
     input: Input<P>,
 }
 
-impl<P: Protocols> Step<'_, P> {
+impl<P: Defined> Step<'_, P> {
     fn taken_by(&self, protocol: &P) -> (P::Replica, Effects<P>) {
         let (mut replica, mut effects) = (self.replica.clone(), Effects::none());
         protocol.step_at(self.me, &mut replica, self.readings, self.input.clone(), &mut effects);
@@ -52,13 +52,15 @@ impl<P: Protocols> Step<'_, P> {
 
 type Limit<P> = (&'static str, fn(&Step<'_, P>) -> bool);
 
-fn assert_exceeded<P: Protocols>(limits: &[Limit<P>]) {
-    let generated =
-        family(&families(), P::NAME).ok().and_then(|it| it.generated()).expect("nodes run it");
+fn assert_exceeded<P: Defined>(limits: &[Limit<P>]) {
+    let generated = family(&families(), P::definition().name)
+        .ok()
+        .and_then(|it| it.generated())
+        .expect("nodes run it");
     let mut left = limits.to_vec();
     for seed in 0..RandomRuns::Drawn(generated.clone()).usual_count() {
         let drawn = generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
-        let cluster = drawn.cluster.any().expect("it has a cluster");
+        let cluster = drawn.cluster;
         cluster.inputs(seed, Options::USUAL.steps, &mut |input, readings, (view, me)| {
             view.typed::<P, _>(|view| {
                 let (protocol, replica) = (view.protocol(), view.replica(me).expect("it runs"));
@@ -70,7 +72,11 @@ fn assert_exceeded<P: Protocols>(limits: &[Limit<P>]) {
             return;
         }
     }
-    panic!("{} never exceeds {:?}", P::NAME, Vec::from_iter(left.iter().map(|it| it.0)));
+    panic!(
+        "{} never exceeds {:?}",
+        P::definition().name,
+        Vec::from_iter(left.iter().map(|it| it.0))
+    );
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_check::catalog::{Entry, entries, families, find};
+use holdfast_check::catalog::{AnyScenario, entries, families, find};
 use holdfast_check::command::Limits;
 use holdfast_check::report::{Outcome, summary};
 use holdfast_check::scenarios::explore;
@@ -18,7 +18,7 @@ fn printed(outcomes: &[Outcome<'_>], width: usize) -> String {
 }
 
 /// The scenario with the wrong claim that no update is lost.
-fn claiming_too_much(entry: &Entry) -> Entry {
+fn claiming_too_much(entry: &AnyScenario) -> AnyScenario {
     let mut entry = entry.clone();
     let lost = entry.property(LOST).expect("it is judged there");
     entry.claims[lost].1 = Verdict::Holds;

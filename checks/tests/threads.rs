@@ -1,7 +1,7 @@
 //! Tests that reports do not depend on the number of threads.
 
 use crate::support::supervised::supervised;
-use holdfast_check::catalog::{Entry, families, find};
+use holdfast_check::catalog::{AnyScenario, families, find};
 use holdfast_check::explore::{Exploration, SearchOptions, Sought};
 use holdfast_check::verdict::Judgement;
 
@@ -18,7 +18,7 @@ const SCENARIOS: [&str; 6] = [
 /// The number of threads in each run.
 const RUNS: [usize; 5] = [2, 1, 2, 3, 2];
 
-fn explored(entry: &Entry, threads: usize) -> Exploration {
+fn explored(entry: &AnyScenario, threads: usize) -> Exploration {
     supervised(|ticket| {
         entry.cluster.explore(
             &Sought::Everything,
@@ -60,8 +60,8 @@ fn the_nearest_violation_does_not_depend_on_threads() {
     let families = families();
     for name in SCENARIOS {
         let entry = find(&families, name).expect("the table has it");
-        let property = entry.most_telling();
         let everything = explored(entry, 2);
+        let property = everything.traces.iter().position(Option::is_some).expect(name);
         let sought = Sought::Nearest(vec![property]);
         let nearest =
             supervised(|ticket| entry.cluster.explore(&sought, SearchOptions::default(), ticket));

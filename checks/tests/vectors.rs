@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use holdfast_check::vectors::SPECIFIED;
-use holdfast_vectors::eager::annotated;
-use holdfast_vectors::replay::replay;
+use holdfast_space::vectors::eager::annotated;
+use holdfast_space::vectors::replay::replay;
 use tempfile::TempDir;
 
 use crate::support::binary::{Ran, command, ran};

@@ -151,7 +151,7 @@ fn every_message_timer_and_fault_occurs_in_a_scenario_or_is_excused() {
         assert!(covered.len() > 20, "{}: coverage is counted", family.name);
         for Covered { kind, steps, .. } in covered {
             let kind = kind.to_string();
-            let excused = family.never_exercised.iter().any(|(other, _)| *other == kind);
+            let excused = family.omissions.never_exercised.iter().any(|(other, _)| *other == kind);
             assert_eq!(steps == 0, excused, "{}: {kind}: {steps} steps", family.name);
         }
     }

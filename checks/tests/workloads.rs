@@ -4,13 +4,12 @@ use std::collections::HashSet;
 
 use holdfast_check::catalog::variant::Variant;
 use holdfast_check::catalog::{families, find};
-use holdfast_check::explore::{Explorable, Reductions, SearchOptions, Sought};
+use holdfast_check::explore::{AnyCluster, Reductions, SearchOptions, Sought};
+use holdfast_cluster::consistency::History;
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::script::{client, one_of};
 use holdfast_cluster::{Ask, Client, Cluster, Custom, Directive, NetworkKind, State};
-use holdfast_contract::consistency::History;
-use holdfast_family::workloads::Depth;
-use holdfast_space::any::AnyCluster;
+use holdfast_scenarios::workloads::Depth;
 
 use crate::support::binary::check;
 use crate::support::supervised::{assert_agrees_with_stateright, supervised};
@@ -30,7 +29,7 @@ pub(crate) fn reachable(cluster: &Cluster<Erased>) -> HashSet<State<Erased>> {
 }
 
 fn cluster(name: &str) -> Cluster<Erased> {
-    find(&families(), name).expect("a scenario").cluster.any().expect("a cluster").0.clone()
+    find(&families(), name).expect("a scenario").cluster.0.clone()
 }
 
 fn histories(name: &str) -> HashSet<History> {
@@ -128,7 +127,7 @@ fn each_workload_of_each_design_has_its_answers_checked_and_is_found_by_its_name
         );
         for entry in usual.iter().chain(&thorough).chain(deeper.first()) {
             assert!(entry.selected("answers-are-allowed").is_some(), "{}", entry.name);
-            assert_eq!(find(&families, entry.name).expect("a scenario").put_as, entry.put_as);
+            assert_eq!(find(&families, entry.name).expect("a scenario").put_as(), entry.put_as());
         }
     }
 }

@@ -6,10 +6,9 @@
 //! - [`protocol`] defines the interface that every protocol implements.
 //! - [`vocabulary`] has the types that all protocols share, such as keys, requests and replies.
 //! - Each protocol then has a module of its own.
-//! - [`consistency`] checks the history that clients observed, independently of any protocol.
-//! - `cluster` is the Stateright model of a cluster, which works with any protocol. It needs the
-//!   feature `model-checking`. That feature also enables each protocol's invariants and its table
-//!   of scenarios.
+//! - `consistency` checks the history that clients observed, and `cluster` is the Stateright model
+//!   of a cluster. Both work with any protocol, and need the feature `model-checking`. That feature
+//!   also enables each protocol's invariants and its table of scenarios.
 //!
 //! The protocols, the interface that they implement (the contract) and the cluster model are
 //! separate packages, so that an edit recompiles as little as possible. This package re-exports
@@ -19,14 +18,14 @@
 //! so every step is deterministic. A step receives the time as an argument, and returns a value
 //! that describes the effects to carry out.
 
-pub use holdfast_contract::{consistency, encoding, protocol, recovery, settings, vocabulary};
+pub use holdfast_contract::{encoding, protocol, recovery, settings, vocabulary};
 pub use {
     holdfast_leaderless as leaderless, holdfast_sharded as sharded,
     holdfast_single_leader as single_leader,
 };
 
 #[cfg(feature = "model-checking")]
-pub use {holdfast_cluster as cluster, holdfast_contract::renaming};
+pub use {holdfast_cluster as cluster, holdfast_cluster::consistency, holdfast_contract::renaming};
 
 /// Multi-leader replication: several replicas accept updates and exchange them. The protocols
 /// differ in how they order or merge concurrent updates. Document:

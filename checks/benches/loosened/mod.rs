@@ -1,27 +1,25 @@
 //! The scenarios with deep violations, with bounds that were not fitted to the bug.
 
-use holdfast_check::catalog::Entry;
+use holdfast_check::catalog::AnyScenario;
+use holdfast_cluster::definition::AnyDefinition;
 use holdfast_cluster::{
     Environment, FaultBudget, Judge, Links, NetworkKind, Scenario, Symmetry, Verdict,
 };
-use holdfast_family::family::Protocols;
-use holdfast_models::leaderless::Leaderless;
-use holdfast_models::single_leader::SingleLeader;
+use holdfast_models::{leaderless, single_leader};
 
 /// The least number of steps of a deep violation.
 const DEEP: u16 = 14;
 
 /// Each scenario wrongly claims that its first property holds.
-pub(crate) fn all() -> Vec<Entry> {
-    of::<SingleLeader>().chain(of::<Leaderless>()).collect()
+pub(crate) fn all() -> Vec<AnyScenario> {
+    of(&single_leader::definition::DEFINITION)
+        .chain(of(&leaderless::definition::DEFINITION))
+        .collect()
 }
 
-fn of<P: Protocols>() -> impl Iterator<Item = Entry> {
-    let scenarios = P::sections()
-        .iter()
-        .flat_map(|it| it.scenarios)
-        .filter(|it| !it.name.starts_with("design-"));
-    scenarios.filter_map(|scenario| {
+fn of(definition: &'static AnyDefinition) -> impl Iterator<Item = AnyScenario> {
+    let scenarios = definition.scenarios().filter(|it| !it.name.starts_with("design-"));
+    scenarios.filter_map(move |scenario| {
         let violated = scenario.verdicts.iter().filter_map(|(property, verdict)| {
             let Verdict::Violated { steps: steps @ DEEP.. } = *verdict else { return None };
             matches!(
@@ -32,8 +30,12 @@ fn of<P: Protocols>() -> impl Iterator<Item = Entry> {
         });
         let verdicts = vec![(violated.max_by_key(|it| it.0)?.1, Verdict::Holds)].leak();
         let (protocol, environment) = (scenario.protocol.clone(), loosened(scenario.environment));
-        Some(Entry::of("", &Scenario { protocol, environment, verdicts, ..*scenario }))
-            .filter(|it| it.problem.is_none())
+        Some(AnyScenario::of(
+            definition,
+            "",
+            &Scenario { protocol, environment, verdicts, ..*scenario },
+        ))
+        .filter(|it| it.problem().is_none())
     })
 }
 

@@ -14,7 +14,7 @@ use std::time::Instant;
 
 use holdfast::prelude::*;
 use holdfast_allocator as _;
-use holdfast_family::verdict::Status;
+use holdfast_scenarios::verdict::Status;
 use stateright::{Checker, Model};
 
 fn main() {

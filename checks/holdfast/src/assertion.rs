@@ -3,8 +3,8 @@
 use holdfast_check::report::{Format, write};
 use holdfast_check::scenarios::check_own;
 use holdfast_cluster::Tier;
-use holdfast_family::catalog::Family;
-use holdfast_family::verdict::Status;
+use holdfast_scenarios::catalog::Family;
+use holdfast_scenarios::verdict::Status;
 
 /// Panics unless the quick scenarios and the random runs of `family` are as claimed.
 #[track_caller]
@@ -13,10 +13,10 @@ pub(crate) fn assert_as_claimed(family: &Family) {
     assert!(!entries.is_empty(), "{} has no quick scenario", family.name);
     for entry in &entries {
         assert!(
-            entry.problem.is_none(),
+            entry.problem().is_none(),
             "scenario {}: {}",
             entry.name,
-            entry.problem.as_deref().unwrap_or_default()
+            entry.problem().as_deref().unwrap_or_default()
         );
     }
     let (outcomes, status) = check_own(family, &entries);

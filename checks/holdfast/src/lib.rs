@@ -121,7 +121,7 @@ pub mod cluster {
 
 /// Consistency guarantees, and the clients' history that they judge.
 pub mod consistency {
-    pub use holdfast_contract::consistency::{
+    pub use holdfast_cluster::consistency::{
         AnswerDetails, Details, Guarantee, History, OperationId, Phase, Record, Returned,
         Specification,
     };
@@ -129,7 +129,7 @@ pub mod consistency {
 
 /// The list of a protocol's scenarios and theorems.
 pub mod own {
-    pub use holdfast_family::own::Own;
+    pub use holdfast_check::own::Own;
 }
 
 /// The interface of a replica's state machine.
@@ -168,7 +168,7 @@ pub mod prove {
 
 /// Tests of a theorem's statements in the states of scenarios.
 pub mod trial {
-    pub use holdfast_family::trial::Shown;
+    pub use holdfast_cluster::definition::Shown;
 }
 
 /// Identifiers, keys and values, and the requests and replies of clients.
@@ -182,8 +182,10 @@ pub mod vocabulary {
 
 /// The names that a protocol and its scenarios usually need.
 pub mod prelude {
+    pub use holdfast_check::own::Own;
     pub use holdfast_cluster::Verdict::{Holds, Reached, Unreachable, Violated};
     pub use holdfast_cluster::calm::Recovering;
+    pub use holdfast_cluster::consistency::{Guarantee, Specification};
     pub use holdfast_cluster::invariants::Replicated;
     pub use holdfast_cluster::script::{add, call, client, read, write, write_anywhere};
     pub use holdfast_cluster::{
@@ -191,12 +193,10 @@ pub mod prelude {
         Links, Narrate, NetworkKind, Peers, Property, Scenario, Section, Session, Stability, Step,
         Tier, View, claims, properties, scenarios, then,
     };
-    pub use holdfast_contract::consistency::{Guarantee, Specification};
     pub use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
     pub use holdfast_contract::settings::Design;
     pub use holdfast_contract::vocabulary::{
         ClientId, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Request,
         RequestId, Timestamp, Value,
     };
-    pub use holdfast_family::own::Own;
 }

@@ -16,11 +16,12 @@ use holdfast::prelude::*;
 use holdfast::program::{
     BlackBox, Checked, Event, Message, Output, Program, Timer, assert_scenarios, assert_sweep,
 };
-use holdfast_family::catalog::{Entry, Family};
-use holdfast_family::explore::{End, SearchOptions, Sought, Supervisor};
-use holdfast_family::generated::random::Options;
-use holdfast_family::runs::RandomRuns;
-use holdfast_family::verdict::{Finding, Judgement, qualified};
+use holdfast_check::own::definition;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::catalog::{AnyScenario, Family};
+use holdfast_scenarios::explore::{End, SearchOptions, Sought, Supervisor};
+use holdfast_scenarios::generated::random::Options;
+use holdfast_scenarios::verdict::{Finding, Judgement, qualified};
 use protocol::{Chain, Disk, Reads, Replica};
 use serde::{Deserialize, Serialize};
 
@@ -87,7 +88,8 @@ impl Checked for Wrapped {
 }
 
 fn explored<P: Own>(scenario: &Scenario<P>, threads: usize) -> Judgement {
-    let (entry, supervisor) = (Entry::of("", scenario), Supervisor::new(u64::MAX));
+    let entry = AnyScenario::of(definition::<P>(), "", &scenario.erased());
+    let supervisor = Supervisor::new(u64::MAX);
     entry.judgement(entry.cluster.explore(
         &Sought::Everything,
         SearchOptions::default().threads(threads),
@@ -400,7 +402,7 @@ fn a_bounded_scenario_gets_no_long_run() {
 
 #[test]
 fn a_long_run_has_a_thousand_steps_and_repeats_no_event() {
-    let runs = RandomRuns::of(&Family::of::<BlackBox<Tiring<{ usize::MAX }>>>())
+    let runs = RandomRuns::of(&Family::of(definition::<BlackBox<Tiring<{ usize::MAX }>>>()))
         .expect("it claims a guarantee");
     let run = runs.run(0, Options::USUAL);
     assert!(run.steps == 1_000 && run.answers > 100 && run.failure.is_none(), "{run:?}");
@@ -409,7 +411,7 @@ fn a_long_run_has_a_thousand_steps_and_repeats_no_event() {
 
 #[test]
 fn the_name_of_a_failed_run_leads_to_the_same_trace() {
-    let families = [Family::of::<BlackBox<Tiring<10>>>()];
+    let families = [Family::of(definition::<BlackBox<Tiring<10>>>())];
     let runs = RandomRuns::of(&families[0]).expect("it claims a guarantee");
     let (entry, (_, trace)) =
         (0..9).find_map(|seed| runs.counterexample(seed, Options::USUAL)).expect("a run fails");

@@ -2,9 +2,9 @@
 //! scenario, an atlas states no expected results, and only reports what the search finds.
 //!
 //! Each line or cell of an atlas asks which guarantees one configuration has.
-//! [`holdfast_ask::Decision`] answers in the same way as for `check ask`, and the atlas prints the
-//! command line for that question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies
-//! the rules for conflicts.
+//! [`holdfast_scenarios::decision::Decision`] answers in the same way as for `check ask`, and the
+//! atlas prints the command line for that question. [`leaderless`] varies n, w and r, and
+//! [`multi_leader`] varies the rules for conflicts.
 //!
 //! Each cell of an atlas is an ordinary `check ask` question, so that command can explain the cell.
 //! An atlas has one grid for each fault, and a cell's question excludes the faults of the other
@@ -16,14 +16,14 @@ pub mod multi_leader;
 
 use std::time::Duration;
 
-use holdfast_family::progress::Progress;
+use crate::progress::Progress;
 
+use crate::ask::Way;
 use crate::catalog::{Configuration, Family};
 use crate::error::Failure;
-use crate::schedule::Resources;
-use crate::situations::Way;
-use holdfast_ask::ways::ways;
-use holdfast_ask::{Decision, properties};
+use crate::explore::Resources;
+use holdfast_scenarios::decision::ways::ways;
+use holdfast_scenarios::decision::{Decision, properties};
 
 /// The faults that atlases vary and `check ask` assumes unless a flag limits them.
 const ASSUMED: [&str; 3] = ["--crashes", "--unclean-crashes", "--ticks"];
@@ -71,7 +71,7 @@ fn question(
     ways: &[Way],
 ) -> Result<Decision, Failure> {
     let worlds = configuration.own_worlds(wanted)?;
-    let judged = || worlds.iter().flat_map(|world| &world.statements);
+    let judged = || worlds.iter().flat_map(|world| world.statements());
     let is_judged = |name: &str| judged().any(|statement| statement.name == name);
     let wanted: Vec<_> = wanted.iter().copied().filter(|name| is_judged(name)).collect();
     let ways: Vec<_> = ways.iter().filter(|way| is_judged(way.property)).cloned().collect();

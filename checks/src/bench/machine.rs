@@ -26,7 +26,7 @@ impl Machine {
         let unknown = || format!("{} processor of unknown model", std::env::consts::ARCH);
         Self {
             processor: field("/proc/cpuinfo", "model name").unwrap_or_else(unknown),
-            cores: crate::schedule::cores(),
+            cores: crate::explore::cores(),
             memory: size_field("/proc/meminfo", "MemTotal"),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             debug_assertions: cfg!(debug_assertions),

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::clock::watched;
 use super::floor::fill_a_set;
 use super::measurement::Measurement;
-use crate::catalog::{Entry, Family, entries, families, find};
+use crate::catalog::{AnyScenario, Family, entries, families, find};
 use crate::error::Failure;
 use crate::explore::{
     End, Engine, Exploration, Reductions, SearchOptions, Sought, Storage, Supervisor, Ticket,
@@ -98,7 +98,7 @@ impl Request {
         }
     }
 
-    fn explore(&self, entry: &Entry, search: Search) -> Result<Measurement, Failure> {
+    fn explore(&self, entry: &AnyScenario, search: Search) -> Result<Measurement, Failure> {
         let compressed = search == Search::Compressed;
         let storage = Storage { compressed, ..Storage::PLAIN };
         let supervisor = Supervisor::new(self.memory).storing(storage);
@@ -159,7 +159,7 @@ impl Request {
 }
 
 /// The scenarios of the quick tier.
-fn quick(families: &[Family]) -> impl Iterator<Item = &Entry> {
+fn quick(families: &[Family]) -> impl Iterator<Item = &AnyScenario> {
     entries(families).filter(|entry| entry.tier == holdfast_cluster::Tier::Quick)
 }
 
@@ -178,7 +178,7 @@ impl Search {
 
     /// Explores until all verdicts are known, as `check run` does: with symmetry reduction and
     /// merging, if the search has them.
-    fn judge(self, entry: &Entry, ticket: &Arc<Ticket>) -> Exploration {
+    fn judge(self, entry: &AnyScenario, ticket: &Arc<Ticket>) -> Exploration {
         match self {
             Self::Engine { threads } => entry.cluster.explore(
                 &Sought::Everything,
@@ -189,7 +189,7 @@ impl Search {
         }
     }
 
-    fn explore(self, entry: &Entry, ticket: &Arc<Ticket>) -> Exploration {
+    fn explore(self, entry: &AnyScenario, ticket: &Arc<Ticket>) -> Exploration {
         // Without symmetry reduction, which Stateright's searches do not have here.
         let options = match self {
             Self::Engine { threads } => SearchOptions::with(Reductions::None).threads(threads),

@@ -6,7 +6,7 @@ use std::iter::once;
 use super::bar::{Bar, Verdict};
 use super::report::{Compared, FEW_STATES, Report, Row, Verdicts};
 use crate::report::{Tone, cell, columns, markdown_table, styled};
-use crate::units::thousands;
+use holdfast_text::thousands;
 
 const HEADS: [&str; 7] = [
     "search",

@@ -8,7 +8,7 @@ use holdfast_cluster::Verdict;
 
 use super::Sources;
 use super::row::{Claims, margin};
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::error::Failure;
 use crate::files;
 use crate::outcome::Outcome;
@@ -36,7 +36,7 @@ pub(crate) fn accept(
     let (mut edits, mut told) = (Edits::new(), Vec::new());
     for (at, entry, verdicts) in &wanted {
         let alike = |constant: &str| {
-            let shares = |other: &Entry| {
+            let shares = |other: &AnyScenario| {
                 sources
                     .row(other)
                     .is_some_and(|(_, text, row)| row.claims.shared(text) == Some(constant))
@@ -97,7 +97,7 @@ fn accepted(Outcome { entry, judgement }: &Outcome<'_>, is_named: bool) -> Optio
     (verdicts != claimed(entry)).then_some(verdicts)
 }
 
-fn claimed(entry: &Entry) -> Vec<Verdict> {
+fn claimed(entry: &AnyScenario) -> Vec<Verdict> {
     let claims = entry.claims.iter().filter(|(statement, _)| statement.kind != Kind::Foundation);
     claims.map(|(_, verdict)| *verdict).collect()
 }
@@ -106,7 +106,7 @@ fn claimed(entry: &Entry) -> Vec<Verdict> {
 /// `alike`; otherwise the row gets a copy.
 fn plan<'a>(
     sources: &'a Sources,
-    entry: &Entry,
+    entry: &AnyScenario,
     verdicts: &[Verdict],
     alike: impl Fn(&str) -> usize,
     edits: &mut Edits<'a>,

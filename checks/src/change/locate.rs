@@ -10,7 +10,7 @@ use std::rc::Rc;
 use holdfast_cluster::diagnosis::Trigger;
 
 use super::Sources;
-use crate::catalog::{Entry, Family};
+use crate::catalog::{AnyScenario, Family};
 use crate::outcome::locate::{Handler, Locate};
 use crate::syntax::{Function, Syntax, files_below};
 
@@ -18,7 +18,7 @@ use crate::syntax::{Function, Syntax, files_below};
 const MACHINE: &str = "machine";
 
 /// The folders with the properties that protocols share.
-const SHARED: [&str; 2] = ["models/cluster/src", "models/contract/src/consistency"];
+const SHARED: [&str; 2] = ["models/cluster/src", "models/reference/src/consistency"];
 
 /// The functions that pass an input on to its handler.
 const DISPATCHERS: [&str; 4] = ["on_message", "on_timeout", "on_request", "step"];
@@ -95,7 +95,7 @@ impl<'a> Locator<'a> {
 }
 
 impl Locate for Locator<'_> {
-    fn row(&self, entry: &Entry) -> Option<String> {
+    fn row(&self, entry: &AnyScenario) -> Option<String> {
         self.sources.place(entry)
     }
 

@@ -8,7 +8,7 @@ use std::{env, fs};
 use holdfast_cluster::designs::DESIGNS;
 
 use super::row::Row;
-use crate::catalog::{Entry, Family, is_own};
+use crate::catalog::{AnyScenario, Family, is_own};
 use crate::error::Failure;
 use crate::files;
 
@@ -36,13 +36,13 @@ impl Sources {
     }
 
     /// The file and line of a scenario's row.
-    pub(crate) fn place(&self, entry: &Entry) -> Option<String> {
+    pub(crate) fn place(&self, entry: &AnyScenario) -> Option<String> {
         let (file, _, row) = self.row(entry)?;
         Some(format!("{}:{}", file.display(), row.line))
     }
 
     /// The row of a scenario, with the path and the text of its file.
-    pub(crate) fn row(&self, entry: &Entry) -> Option<(&Path, &str, Row)> {
+    pub(crate) fn row(&self, entry: &AnyScenario) -> Option<(&Path, &str, Row)> {
         let quoted = format!("{:?}", entry.name);
         self.tables().iter().find_map(|(file, text)| {
             let row = match entry.section {

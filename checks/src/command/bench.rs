@@ -12,8 +12,8 @@ use crate::bench::{Bar, Comparison, Plan, Processes, Report, Request, table};
 use crate::catalog::{families, find};
 use crate::command::document::record_measured;
 use crate::error::Failure;
-use crate::units::{duration, size};
 use crate::verdict::Status;
+use holdfast_text::{duration, size};
 
 /// Options of `check bench`.
 #[derive(Args, Debug)]

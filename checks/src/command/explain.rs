@@ -5,12 +5,12 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use holdfast_cluster::{Film, Verdict};
-use holdfast_family::invariants::{exemption, served};
-use holdfast_family::runs::RandomRuns;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::invariants::{exemption, served};
 
 use super::Limits;
 use crate::catalog::variant::VARIANTS;
-use crate::catalog::{Entry, Family, families, find, program};
+use crate::catalog::{AnyScenario, Family, families, find, program};
 use crate::change::{Locator, Sources};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::context;
@@ -29,8 +29,8 @@ use crate::report::{
 use crate::run::rows::cell;
 use crate::run::stages::random;
 use crate::scenarios::nearest;
-use crate::units::thousands;
 use crate::verdict::{Judged, Judgement, Statement, Status, qualified, words};
+use holdfast_text::thousands;
 
 /// Options of `check explain`.
 #[derive(Args, Debug)]
@@ -84,7 +84,7 @@ impl Explain {
         let trace = judged.trace.as_ref();
         // The states of an ITF file are those of the search.
         let is_text = self.format == Format::Text;
-        let harm = is_text.then(|| Harm::after(&entry.case(), judged)).flatten();
+        let harm = is_text.then(|| Harm::after(entry, judged)).flatten();
         let (last, whole) =
             harm.as_ref().map_or((&judged.statement, trace), |it| (&it.statement, Some(&it.trace)));
         let finding = marked(last, whole);
@@ -128,7 +128,7 @@ impl Explain {
         }
         if trace.is_none() && status == Status::Fine {
             if let Some((_, theorem)) =
-                entry.proved.iter().find(|(it, _)| *it == judged.statement.name)
+                entry.proved().iter().find(|(it, _)| *it == judged.statement.name)
             {
                 writeln!(
                     out,
@@ -144,9 +144,14 @@ impl Explain {
 }
 
 /// The states along `trace`, which ends with the failure of `last`.
-fn film(entry: &Entry, last: &Statement, trace: &Trace, has_calm_period: bool) -> Option<Film> {
-    let case = with_losses(&entry.case());
-    let property = case.statements.iter().position(|it| it.name == last.name)?;
+fn film(
+    entry: &AnyScenario,
+    last: &Statement,
+    trace: &Trace,
+    has_calm_period: bool,
+) -> Option<Film> {
+    let case = with_losses(entry);
+    let property = case.statements().position(|it| it.name == last.name)?;
     let searched = case.cluster.film(&trace.path)?;
     let mut film = searched.finished(property).filter(|_| has_calm_period).unwrap_or(searched);
     film.story = trace.story.clone();
@@ -169,7 +174,7 @@ pub(super) fn meant<'a>(
 /// Says why `property` does not apply, if it is an invariant from which the protocol of `entry` is
 /// exempt. Returns whether it is.
 pub(super) fn print_exemption(
-    entry: &Entry,
+    entry: &AnyScenario,
     property: Option<&str>,
     out: &mut dyn Write,
 ) -> Result<bool, Failure> {
@@ -182,7 +187,7 @@ pub(super) fn print_exemption(
 /// does not claim.
 fn diagnose(
     families: &[Family],
-    entry: &Entry,
+    entry: &AnyScenario,
     judgement: &Judgement,
     judged: &Judged,
     out: &mut dyn Write,
@@ -227,7 +232,7 @@ pub(super) fn shown<'a>(
 
 /// Prints the question, its configuration and the verdict on one property.
 pub(crate) fn introduce(
-    entry: &Entry,
+    entry: &AnyScenario,
     judged: &Judged,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
@@ -237,7 +242,7 @@ pub(crate) fn introduce(
     for (label, text) in context(entry.name, statement.name) {
         writeln!(out, "  {}: {text}", label.to_lowercase())?;
     }
-    writeln!(out, "  configuration: {}", configuration(&entry.settings))?;
+    writeln!(out, "  configuration: {}", configuration(entry.settings()))?;
     writeln!(out, "  network: {}", network(entry.environment.network))?;
     writeln!(out, "  faults, at most: {}", faults(&entry.environment))?;
     for sentence in clients(entry.clients) {
@@ -258,7 +263,7 @@ pub(crate) fn introduce(
 }
 
 /// Suggests the scenario's witnesses, if the property itself has no trace.
-fn witnesses(entry: &Entry, out: &mut dyn Write) -> Result<(), Failure> {
+fn witnesses(entry: &AnyScenario, out: &mut dyn Write) -> Result<(), Failure> {
     let reached = entry.claims.iter().filter(|(_, claimed)| *claimed == Verdict::Reached);
     writeln!(out, "\nWhat does happen:")?;
     for (what, _) in reached {
@@ -268,7 +273,7 @@ fn witnesses(entry: &Entry, out: &mut dyn Write) -> Result<(), Failure> {
 }
 
 fn ending(
-    entry: &Entry,
+    entry: &AnyScenario,
     exploration: &Exploration,
     judged: &Judged,
     out: &mut dyn Write,

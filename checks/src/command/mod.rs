@@ -13,6 +13,7 @@ pub mod document;
 pub mod explain;
 pub mod explore;
 pub mod faults;
+#[cfg(feature = "databases")]
 mod fill;
 mod groups;
 #[cfg(feature = "judge")]
@@ -37,8 +38,8 @@ use std::sync::OnceLock;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use holdfast_family::alone::ALONE;
-use holdfast_family::generated::GENERATED;
+use holdfast_scenarios::alone::ALONE;
+use holdfast_scenarios::generated::GENERATED;
 
 use crate::catalog::{entries, families, is_own, program};
 use crate::error::Failure;
@@ -211,7 +212,7 @@ impl CommandLine {
     /// # Errors
     /// If it is invalid, or asks for help.
     pub fn read(words: impl IntoIterator<Item = OsString>) -> Result<Self, clap::Error> {
-        let words = ask::cluster::spelt_out(ask::product::spelt_out(words.into_iter().collect()))
+        let words = ask::spelt_out(words.into_iter().collect())
             .map_err(|error| clap::Error::raw(ErrorKind::Io, format!("{error}\n")))?;
         let mut command = adapted();
         let words = simulate::with_options_first(with_run(words, &command));

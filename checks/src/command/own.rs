@@ -10,10 +10,8 @@ use crate::catalog::has_nodes;
 
 /// The command that needs nodes and the judge of histories.
 pub(crate) const REENACT: &str = "reenact";
-/// The Cargo flags that enable `reenact`. The feature `judge` is on unless default features are
-/// off.
-const FEATURES: &str =
-    if cfg!(feature = "judge") { "--features nodes" } else { "--features nodes,holdfast/judge" };
+/// The Cargo flags that enable `reenact`.
+const FEATURES: &str = "--features nodes";
 
 const ABOUT: &str =
     "Model-checks a replication protocol: which guarantees hold under which faults?";

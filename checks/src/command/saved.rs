@@ -4,14 +4,14 @@
 
 use std::time::Duration;
 
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{Client, Environment, FaultBudget, Verdict};
-use holdfast_contract::consistency::Guarantee;
-use holdfast_family::generated::{SECTION, SEPARATOR};
+use holdfast_scenarios::generated::{SECTION, SEPARATOR};
 
-use crate::ask::Workload;
-use crate::catalog::{self, Case, Configuration, Entry, Family};
-use crate::explore::{Shrunk, Trace};
-use crate::schedule::{self, Allowance, Job, Resources};
+use crate::ask::Attempt;
+use crate::catalog::{self, AnyScenario, Configuration, Family};
+use crate::explore::{AnyCluster, Resources, Trace};
+use crate::schedule::{self, Allowance, Schedule};
 use crate::source;
 use crate::verdict::{Finding, Judged, Kind, Statement};
 
@@ -34,20 +34,22 @@ impl Saved {
     /// `None` if it takes too long to explore.
     pub(super) fn smallest(
         &self,
-        case: &Case,
+        case: &AnyScenario,
         (property, trace): (&str, &Trace),
         resources: &Resources,
         is_told: impl Fn(&Statement) -> bool,
     ) -> Option<String> {
         let mut world = case.cluster.shrunk(&trace.path)?;
         loop {
-            let job = Job { cluster: &*world.cluster, ..case.job(None, Allowance::Own(TIME)) };
-            let judgement = schedule::run(&[job], resources.clone(), &(), &mut ()).pop()?;
+            let time = &|_: &AnyScenario| Allowance::Own(TIME);
+            let schedule = Schedule { resources: resources.clone(), time, ends_early: false };
+            let shrunk = case.with_cluster(world.clone());
+            let judgement = schedule::run(&[&shrunk], schedule, &(), &mut ()).pop()?;
             let violated =
                 judgement.judged.iter().find(|judged| judged.statement.name == property)?;
             let nearest = violated.trace.as_ref()?;
             // The nearest violation may need less than the one that was found first.
-            let smaller = world.cluster.shrunk(&nearest.path)?;
+            let smaller = world.shrunk(&nearest.path)?;
             if needs(&smaller) == needs(&world) {
                 let judged = judgement.judged.iter().filter(|judged| is_told(&judged.statement));
                 return Some(self.scenario(&world.environment, world.clients, judged));
@@ -57,8 +59,8 @@ impl Saved {
     }
 
     /// The scenario of `world` as it is, with the claims of a correct protocol.
-    pub(super) fn whole(&self, world: &Workload, is_told: impl Fn(&Statement) -> bool) -> String {
-        let told = world.statements.iter().filter(|statement| is_told(statement));
+    pub(super) fn whole(&self, world: &Attempt, is_told: impl Fn(&Statement) -> bool) -> String {
+        let told = world.statements().filter(|statement| is_told(statement));
         let judged = told.map(|statement| {
             let is_witness = statement.kind == Kind::Witness;
             let verdict = if is_witness { Verdict::Reached } else { Verdict::Holds };
@@ -92,7 +94,7 @@ impl Saved {
 /// is not generated.
 pub(super) fn of_generated(
     families: &[Family],
-    world: &Entry,
+    world: &AnyScenario,
     judged: &Judged,
     resources: &Resources,
 ) -> Option<String> {
@@ -105,23 +107,23 @@ pub(super) fn of_generated(
 pub(super) fn named(
     name: &str,
     families: &[Family],
-    (world, judged): (&Entry, &Judged),
+    (world, judged): (&AnyScenario, &Judged),
     resources: &Resources,
 ) -> Option<String> {
     let trace = judged.trace.as_ref()?;
-    let settings = world.settings.iter().map(|setting| (setting.flag, setting.value.as_str()));
+    let settings = world.settings().iter().map(|setting| (setting.flag, setting.value.as_str()));
     let configuration = catalog::family(families, world.family).ok()?.configured(settings).ok()?;
     let saved = Saved::new(name, &configuration);
     let is_it = |statement: &Statement| *statement == judged.statement;
     // A property of quiescent states may need the whole fault budget.
-    let smallest = saved.smallest(&world.case(), (judged.statement.name, trace), resources, is_it);
+    let smallest = saved.smallest(world, (judged.statement.name, trace), resources, is_it);
     smallest.or_else(|| {
         Some(saved.scenario(&world.environment, world.clients, std::iter::once(judged)))
     })
 }
 
 /// The faults and requests of a scenario.
-const fn needs(world: &Shrunk) -> (FaultBudget, &'static [Client]) {
+fn needs(world: &AnyCluster) -> (FaultBudget, &'static [Client]) {
     (world.environment.faults, world.clients)
 }
 

@@ -9,12 +9,12 @@ use std::time::Duration;
 use clap::Args;
 
 use super::Limits;
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::error::Failure;
 use crate::explore::Supervisor;
 use crate::report::{Outcome, Progress};
 use crate::scale_out::{Hosts, Part, Share, Team};
-use crate::units::{duration, thousands};
+use holdfast_text::{duration, thousands};
 
 const REFRESH: Duration = Duration::from_millis(100);
 /// How long to wait for the other processes by default.
@@ -75,11 +75,11 @@ impl<'a> Joined<'a> {
     /// If it is unclear which, or if the processes do not match.
     pub(super) fn explore(
         part: Part,
-        entries: &[&'a Entry],
+        entries: &[&'a AnyScenario],
         name: Option<&str>,
         limits: &Limits,
     ) -> Result<Self, Failure> {
-        let is_meant = |entry: &&&Entry| entries.len() == 1 || Some(entry.name) == name;
+        let is_meant = |entry: &&&AnyScenario| entries.len() == 1 || Some(entry.name) == name;
         let entry = *entries.iter().find(is_meant).ok_or_else(|| {
             let count = entries.len();
             Failure::Usage(format!("--hosts is for one scenario, not for {count}: name it"))
@@ -88,7 +88,7 @@ impl<'a> Joined<'a> {
         let supervisor = Supervisor::new(resources.memory);
         let ticket = supervisor.watch(limits.time(entry.tier));
         let properties = entry.claims.iter().map(|(what, _)| what.name);
-        let put_as = format!("{} {:?}", entry.put_as, properties.collect::<Vec<_>>());
+        let put_as = format!("{} {:?}", entry.put_as(), properties.collect::<Vec<_>>());
         let team = Team::Processes { part: &part, scenario: entry.name, put_as: &put_as };
         let mut progress = Progress::new(1);
         progress.start(0, entry.name, Arc::clone(&ticket));

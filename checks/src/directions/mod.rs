@@ -5,38 +5,33 @@ mod redis;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_cluster::{Act, Address, Ask, At, Client, Cluster, Crash, Session, Step, Story};
+use holdfast_cluster::{Act, Address, Ask, Client, Crash, Session, Story};
 use holdfast_contract::vocabulary::{ClientId, Key, Operation};
-use holdfast_space::any::AnyCluster;
 use toml::{Table, Value, toml};
 
-use crate::ask::asks;
-use crate::catalog::{Entry, Family, families, family, is_own, program};
+use crate::catalog::Setting;
+use crate::catalog::{AnyScenario, Family, families, family, is_own, program};
 use crate::explore::Trace;
-use crate::family::Setting;
 use redis::{answer, command};
 
 /// The default deadline of a leaderless coordinator, in milliseconds. Its timer has no effect on
 /// younger requests.
 const DEADLINE: i64 = 1_000;
 
-/// The note about `versions=single-writer`, which nodes refuse: see [`is_numbered_by_clocks`].
-pub(crate) const NUMBERED_BY_CLOCKS: &str = "Nodes have no versions=single-writer. They use wall-clock, which orders one client's writes alike.";
-
 /// The input of `node reenact`, or the reasons why nodes cannot reproduce the trace.
 pub(crate) fn directions(
     family: &Family,
-    entry: &Entry,
+    entry: &AnyScenario,
     story: &Story,
     acts: &[Act],
 ) -> Result<Table, Vec<String>> {
     let needed = |off| format!("a node has every safeguard, and this trace needs one off: {off}");
-    let mut reasons: Vec<_> = entry.without.iter().map(needed).collect();
+    let mut reasons: Vec<_> = entry.without().iter().map(needed).collect();
     if entry.family == "sharded" {
         reasons.push("nodes do not run this protocol".to_owned());
     }
-    let named = family.configured(entry.settings.iter().map(|it| (it.flag, &it.value)));
-    if !named.is_ok_and(|it| entry.put_as.starts_with(&format!("{it:?} "))) {
+    let named = family.configured(entry.settings().iter().map(|it| (it.flag, &it.value)));
+    if !named.is_ok_and(|it| entry.put_as().starts_with(&format!("{it:?} "))) {
         reasons
             .push("the scenario has a setting without a name, which only models have".to_owned());
     }
@@ -86,36 +81,10 @@ pub(crate) fn directions(
 }
 
 /// The command that reproduces `trace`, a violation of `property`, if nodes can take its steps.
-pub(crate) fn reenacting(entry: &Entry, property: &str, trace: &Trace) -> Option<String> {
+pub(crate) fn reenacting(entry: &AnyScenario, property: &str, trace: &Trace) -> Option<String> {
     let (families, acts) = (families(), entry.cluster.acts(&trace.path)?);
     directions(family(&families, entry.family).ok()?, entry, &trace.story, &acts).ok()?;
     Some(format!("{} reenact {} {property}", program(), entry.name))
-}
-
-/// The same scenario, in which the writers ask replicas at which nodes behave like the model.
-/// `None` if that changes nothing.
-pub(crate) fn as_on_nodes(entry: &Entry) -> Option<Entry> {
-    let AnyCluster(cluster) = entry.cluster.any()?;
-    let last = cluster.replicas().last()?.0;
-    let loses_a_machine = entry.environment.faults.permanent_crashes > 0;
-    let place = |client: u8, at| match (entry.family, at) {
-        // A tie between versions goes to the higher client, and nodes number theirs by replica.
-        ("leaderless", At::Any) => At::Replica(client.min(last)),
-        // A home's answer to a forwarded write arrives together with that write.
-        ("multi-leader-home-region", _) if loses_a_machine => At::Any,
-        (_, _) => at,
-    };
-    let clients = (0..).zip(entry.clients).map(|(id, client): (u8, _)| {
-        let script = client.script.iter().map(|step| match *step {
-            Step::Ask(write @ Ask::Write(..), at) => Step::Ask(write, place(id, at)),
-            other => other,
-        });
-        // The leak is bounded, because a process reenacts one scenario.
-        Client { script: Vec::leak(script.collect()), ..*client }
-    });
-    let clients = &*Vec::leak(clients.collect());
-    let cluster = AnyCluster(Cluster { clients, ..cluster.clone() }).shared();
-    (clients != entry.clients).then(|| Entry { clients, cluster, ..entry.clone() })
 }
 
 /// The protocol's name in a cluster file.
@@ -129,7 +98,7 @@ fn protocol(family: &str) -> String {
 
 /// The action for one step of the trace. `None` if no node and no client takes part.
 fn step(
-    entry: &Entry,
+    entry: &AnyScenario,
     act: &Act,
     asked: &BTreeMap<ClientId, Operation>,
     sets: &[Key],
@@ -185,22 +154,22 @@ fn step(
 }
 
 /// Whether a single client writes and numbers its writes itself. Then a clock orders them alike.
-pub(crate) fn is_numbered_by_clocks(entry: &Entry) -> bool {
+pub(crate) fn is_numbered_by_clocks(entry: &AnyScenario) -> bool {
     let numbers_itself =
         |setting: &Setting| (setting.flag, &*setting.value) == ("versions", "single-writer");
-    let writes = |client: &&Client| asks(client).any(|ask| !matches!(ask, Ask::Read(_)));
+    let writes = |client: &&Client| client.asks().any(|ask| !matches!(ask, Ask::Read(_)));
     let writers = entry.clients.iter().filter(writes).count();
-    writers < 2 && entry.settings.iter().any(numbers_itself)
+    writers < 2 && entry.settings().iter().any(numbers_itself)
 }
 
 /// The policies of the cluster file, from the settings of the scenario.
-fn policies(entry: &Entry) -> Table {
+fn policies(entry: &AnyScenario) -> Table {
     if is_own() {
         return own_policies(entry);
     }
     let (mut own, mut log) = (Table::new(), Table::new());
     let has_log = entry.family == "multi-leader-certification";
-    for Setting { flag, value } in &entry.settings {
+    for Setting { flag, value } in entry.settings() {
         let value = match (*flag, value.as_str()) {
             // No trace in which members change gets here.
             ("replicas" | "without" | "changing", _) => continue,
@@ -231,9 +200,9 @@ fn policies(entry: &Entry) -> Table {
 }
 
 /// The fields of a configuration from outside this project. Nodes read each as text.
-fn own_policies(entry: &Entry) -> Table {
+fn own_policies(entry: &AnyScenario) -> Table {
     // The file lists the replicas.
-    let fields = entry.settings.iter().filter(|setting| setting.flag != "replicas");
+    let fields = entry.settings().iter().filter(|setting| setting.flag != "replicas");
     let named = fields.map(|Setting { flag, value }| {
         (flag.trim_start_matches("own-").to_owned(), Value::String(value.clone()))
     });
@@ -243,7 +212,7 @@ fn own_policies(entry: &Entry) -> Table {
 /// Replaces settings that nodes refuse although they have no effect here: the delivery order of
 /// single updates where whole states are sent, and the default conflict rule of registers where
 /// clients write none.
-fn leave_out_idle(entry: &Entry, policies: &mut Table) {
+fn leave_out_idle(entry: &AnyScenario, policies: &mut Table) {
     if policies.get("propagation").and_then(Value::as_str) == Some("states") {
         policies.remove("delivery");
     }
@@ -277,12 +246,12 @@ fn timers(acts: &[Act]) -> Table {
 }
 
 /// The operations in the clients' scripts.
-fn operations(entry: &Entry) -> impl Iterator<Item = Operation> {
-    entry.clients.iter().flat_map(asks).map(Ask::operation)
+fn operations(entry: &AnyScenario) -> impl Iterator<Item = Operation> {
+    entry.clients.iter().flat_map(Client::asks).map(Ask::operation)
 }
 
 /// The keys that hold sets.
-fn sets(entry: &Entry) -> Vec<Key> {
+fn sets(entry: &AnyScenario) -> Vec<Key> {
     let edited = operations(entry).filter_map(|operation| match operation {
         Operation::Edit { key, .. } => Some(key),
         _ => None,
@@ -291,7 +260,7 @@ fn sets(entry: &Entry) -> Vec<Key> {
 }
 
 /// A read of each key in the clients' scripts.
-fn looks(entry: &Entry, sets: &[Key]) -> Vec<Vec<String>> {
+fn looks(entry: &AnyScenario, sets: &[Key]) -> Vec<Vec<String>> {
     let keys: BTreeSet<_> =
         operations(entry).filter_map(|operation| operation.key().cloned()).collect();
     keys.into_iter().filter_map(|key| command(&Operation::Read { key }, sets)).collect()

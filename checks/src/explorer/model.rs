@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use holdfast_cluster::{Choice, Frame};
 use stateright::{Model, Path};
 
-use crate::explore::Explorable;
+use crate::explore::AnyCluster;
 use crate::report::html::trace::spelt;
 
 /// The number of paths whose steps or states are remembered.
@@ -18,7 +18,7 @@ const MOST_REMEMBERED: usize = 20_000;
 /// The paths of a cluster. The Explorer replays a path for each of its successors, so what they
 /// lead to is remembered.
 pub(super) struct Paths {
-    cluster: Arc<dyn Explorable>,
+    cluster: AnyCluster,
     /// The number of steps of the preparation, before any path.
     prepared: usize,
     choices: Remembered<Vec<Choice>>,
@@ -28,7 +28,7 @@ pub(super) struct Paths {
 type Remembered<T> = Mutex<HashMap<Vec<usize>, Option<Arc<T>>>>;
 
 impl Paths {
-    pub(super) fn of(cluster: Arc<dyn Explorable>) -> Arc<Self> {
+    pub(super) fn of(cluster: AnyCluster) -> Arc<Self> {
         let prepared = cluster.film(&[0]).map_or(0, |film| film.prepared);
         Arc::new(Self { cluster, prepared, choices: Mutex::default(), frames: Mutex::default() })
     }

@@ -13,14 +13,14 @@ use stateright::Model;
 
 use super::model::{Explored, Paths};
 use super::searches::{GRACE, Searches, Unanswered, Watch};
-use crate::catalog::{Case, Entry};
+use crate::catalog::AnyScenario;
 use crate::explore::{End, Engine, SearchOptions, Sought, Supervisor, Then, Ticket};
 use crate::outcome::harm::with_losses;
 use crate::report::html::trace::{Exhibit, Source, finding, spelt};
 use crate::resources::Limits;
 use crate::scenarios::nearest_under;
-use crate::units::thousands;
 use crate::verdict::{Finding, Judged, Judgement};
+use holdfast_text::thousands;
 
 /// The time limit of a search from a state, unless `--time` sets another.
 const FROM_HERE: Duration = Duration::from_secs(20);
@@ -38,7 +38,7 @@ pub(super) struct OpenScenario {
     pub(super) exhibit: Exhibit,
     pub(super) paths: Arc<Paths>,
     /// The case of the films, which also show lost data.
-    filmed: Case,
+    filmed: AnyScenario,
     limits: Limits,
     /// The address of Stateright's Explorer, once it was started.
     explorer: OnceLock<Result<SocketAddr, String>>,
@@ -49,15 +49,14 @@ pub(super) struct OpenScenario {
 
 impl OpenScenario {
     pub(super) fn open(exhibit: Exhibit, limits: Limits) -> Arc<Self> {
-        let (paths, filmed) =
-            (Paths::of(Arc::clone(&exhibit.case.cluster)), with_losses(&exhibit.case));
+        let (paths, filmed) = (Paths::of(exhibit.case.cluster.clone()), with_losses(&exhibit.case));
         let (explorer, from_states, complete) = Default::default();
         Arc::new(Self { exhibit, paths, filmed, limits, explorer, from_states, complete })
     }
 
     /// Opens `entry` at the trace of a property, for which it searches.
     pub(super) fn searched(
-        entry: &Entry,
+        entry: &AnyScenario,
         property: usize,
         limits: Limits,
         watch: &Watch,
@@ -122,13 +121,13 @@ impl OpenScenario {
         {
             return Ok(Value::Null);
         }
-        let statement = case.statements[property];
+        let statement = case.claims[property].0;
         let found = Finding::new(statement.kind, Some(&trace), &End::Satisfied);
         Ok(finding(case, &Judged { statement, claimed: None, finding: found, trace: Some(trace) }))
     }
 
     fn property(&self, name: &str) -> Result<usize, String> {
-        let at = self.exhibit.case.statements.iter().position(|it| it.name == name);
+        let at = self.exhibit.case.statements().position(|it| it.name == name);
         at.ok_or_else(|| format!("the scenario has no property {name}"))
     }
 
@@ -154,9 +153,10 @@ impl OpenScenario {
         sought: &Sought,
         options: SearchOptions<'_>,
     ) -> Judgement {
-        let Case { cluster, statements, .. } = &self.exhibit.case;
-        let found = limited(&self.limits, time, watch, |it| cluster.explore(sought, options, it));
-        Judgement::new(found, statements.iter().map(|statement| (*statement, None)))
+        let case = &self.exhibit.case;
+        let found =
+            limited(&self.limits, time, watch, |it| case.cluster.explore(sought, options, it));
+        Judgement::new(found, case.statements().map(|statement| (*statement, None)))
     }
 
     /// Fetches the path `place` from Stateright's Explorer, which is started on first use.

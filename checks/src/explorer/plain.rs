@@ -38,7 +38,7 @@ pub(super) fn states(world: &OpenScenario, path: &[usize]) -> Result<Value, Stri
 
 fn in_state(world: &OpenScenario, path: &[usize]) -> Value {
     let Some(frame) = world.paths.frame(path) else { return json!([]) };
-    let judged = world.exhibit.case.statements.iter().zip(&frame.truths);
+    let judged = world.exhibit.case.statements().zip(&frame.truths);
     let told = judged.filter_map(|(statement, is_true)| {
         let ahead =
             known(&world.exhibit.findings, statement).filter(|known| known.starts_with(path));
@@ -58,7 +58,7 @@ fn in_state(world: &OpenScenario, path: &[usize]) -> Value {
 pub(super) fn status(world: &Arc<OpenScenario>) -> Value {
     let (exhibit, complete) = (&world.exhibit, world.complete());
     let complete = complete.as_deref();
-    let properties = exhibit.case.statements.iter().map(|statement| {
+    let properties = exhibit.case.statements().map(|statement| {
         let by_all = || known(&complete?.judged, statement);
         property(statement, known(&exhibit.findings, statement).or_else(by_all))
     });

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use crate::explore::{Cause, Ticket};
 use crate::schedule::Observer;
-use crate::units::thousands;
+use holdfast_text::thousands;
 
 /// How long a request waits for its search.
 const WAIT: Duration = Duration::from_millis(500);

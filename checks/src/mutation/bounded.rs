@@ -8,7 +8,7 @@ use holdfast_cluster::{Tier, Verdict};
 use holdfast_switch::counters::with_call_limit;
 use serde::{Deserialize, Serialize};
 
-use crate::catalog::{Entry, Family};
+use crate::catalog::{AnyScenario, Family};
 use crate::explore::{Cause, Exploration, Reductions, SearchOptions, Sought, Supervisor, Ticket};
 use crate::verdict::{Judgement, Kind};
 
@@ -50,14 +50,14 @@ pub fn quick_scenarios(family: &Family) -> Vec<String> {
 
 /// Explores all of `entry`, and measures the search. No mutant may be active.
 #[must_use]
-pub fn measure(entry: &Entry, supervisor: &Supervisor) -> (Judgement, Work) {
+pub fn measure(entry: &AnyScenario, supervisor: &Supervisor) -> (Judgement, Work) {
     // Merging would also reach code that no real run reaches.
     judge(entry, supervisor, (&Sought::Everything, Reductions::SymmetryAndLosses), Work::UNLIMITED)
 }
 
 /// Explores `entry` up to `limit`, or until a property that it claims to hold is violated.
 #[must_use]
-pub fn explore(entry: &Entry, supervisor: &Supervisor, limit: Work) -> Judgement {
+pub fn explore(entry: &AnyScenario, supervisor: &Supervisor, limit: Work) -> Judgement {
     let kept = entry.claims.iter().enumerate().filter(|(_, (what, claimed))| {
         what.kind != Kind::Foundation && matches!(claimed, Verdict::Holds | Verdict::Unreachable)
     });
@@ -66,7 +66,7 @@ pub fn explore(entry: &Entry, supervisor: &Supervisor, limit: Work) -> Judgement
 }
 
 fn judge(
-    entry: &Entry,
+    entry: &AnyScenario,
     supervisor: &Supervisor,
     (sought, reductions): (&Sought, Reductions),
     limit: Work,

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
 use crate::files;
-use crate::units::thousands;
+use holdfast_text::thousands;
 
 const FILE: &str = "checks/mutation/recorded/seeded.json";
 

@@ -5,7 +5,7 @@ use holdfast_cluster::Verdict;
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 
 use super::{Outcome, happened};
-use crate::catalog::{Entry, program};
+use crate::catalog::{AnyScenario, program};
 use crate::explore::{End, Trace};
 use crate::verdict::{Finding, Judged, Judgement, words};
 
@@ -88,7 +88,7 @@ impl From<Concern> for Gravity {
 /// A difference between the results of a scenario and its claims.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Difference<'a> {
-    pub(crate) entry: &'a Entry,
+    pub(crate) entry: &'a AnyScenario,
     pub(crate) gravity: Gravity,
     /// The property, or the message of the panic.
     pub(crate) name: &'a str,
@@ -101,7 +101,7 @@ pub(crate) struct Difference<'a> {
 
 impl<'a> Difference<'a> {
     /// All differences of one scenario.
-    pub(crate) fn all(entry: &'a Entry, judgement: &'a Judgement) -> Vec<Self> {
+    pub(crate) fn all(entry: &'a AnyScenario, judgement: &'a Judgement) -> Vec<Self> {
         let panic = match &judgement.exploration.end {
             End::Panicked { message, trace } => Some(Self {
                 entry,
@@ -126,7 +126,7 @@ impl<'a> Difference<'a> {
     }
 
     /// The most serious difference of one scenario.
-    pub(crate) fn gravest(entry: &'a Entry, judgement: &'a Judgement) -> Option<Self> {
+    pub(crate) fn gravest(entry: &'a AnyScenario, judgement: &'a Judgement) -> Option<Self> {
         Self::all(entry, judgement).into_iter().min_by_key(|it| it.gravity)
     }
 
@@ -177,7 +177,7 @@ impl<'a> Difference<'a> {
     }
 }
 
-fn gravity(entry: &Entry, property: usize, judged: &Judged) -> Gravity {
+fn gravity(entry: &AnyScenario, property: usize, judged: &Judged) -> Gravity {
     let was_violated = matches!(judged.claimed, Some(Verdict::Violated { .. }));
     match judged.finding {
         Finding::Decided(Verdict::Violated { .. }) if was_violated => Gravity::Length,
@@ -203,11 +203,11 @@ pub(crate) fn differences<'a>(
 
 /// Whether the results of a scenario show harm: a panic, a broken guarantee, or a step outside the
 /// proof.
-pub(crate) fn has_harm(entry: &Entry, judgement: &Judgement) -> bool {
+pub(crate) fn has_harm(entry: &AnyScenario, judgement: &Judgement) -> bool {
     Difference::gravest(entry, judgement).is_some_and(|it| it.gravity.is_harm())
 }
 
 /// Whether the results of a scenario show a panic, or violate any check that is claimed to hold.
-pub(crate) fn has_violation(entry: &Entry, judgement: &Judgement) -> bool {
+pub(crate) fn has_violation(entry: &AnyScenario, judgement: &Judgement) -> bool {
     Difference::gravest(entry, judgement).is_some_and(|it| it.gravity.is_violation())
 }

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use crate::catalog::Case;
+use crate::catalog::AnyScenario;
 use crate::explore::{Engine, SearchOptions, Sought, Supervisor, Trace};
 use crate::outcome::marked;
 use crate::resources::Limits;
@@ -22,7 +22,7 @@ pub(crate) struct Harm {
 
 impl Harm {
     /// The nearest harm after the violation of a lemma in `case`, if the bounded search finds one.
-    pub(crate) fn after(case: &Case, lemma: &Judged) -> Option<Self> {
+    pub(crate) fn after(case: &AnyScenario, lemma: &Judged) -> Option<Self> {
         let is_unfinished = |it: &&Trace| it.story.calm_period().is_none();
         let Trace { path, .. } = lemma.trace.as_ref().filter(is_unfinished)?;
         let case = with_losses(case);
@@ -34,8 +34,8 @@ impl Harm {
             let mut earlier = film.frames.iter().rev().skip(1).flat_map(|it| &it.violations);
             earlier.any(|(at, _)| *at == harm) && film.finished(harm).is_none()
         };
-        let is_sought = |at: &usize| is_harm(&case.statements[*at]) && !is_shown(*at);
-        let harms = Vec::from_iter((0..case.statements.len()).filter(is_sought));
+        let is_sought = |at: &usize| is_harm(&case.claims[*at].0) && !is_shown(*at);
+        let harms = Vec::from_iter((0..case.statements().len()).filter(is_sought));
         harms.first()?;
 
         let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
@@ -45,7 +45,7 @@ impl Harm {
         let mut found = case.cluster.explore(&Sought::Any(harms.clone()), options, &ticket).traces;
         let each = harms.into_iter().filter_map(|at| Some((at, found.get_mut(at)?.take()?)));
         let (at, trace) = each.min_by_key(|(_, it)| (it.steps(), it.length()))?;
-        Some(Self { statement: case.statements[at], trace })
+        Some(Self { statement: case.claims[at].0, trace })
     }
 
     /// What happens in the last step, after the sign that marks it.
@@ -55,15 +55,15 @@ impl Harm {
 }
 
 /// `case` with the properties that show lost data, where its protocol has them.
-pub(crate) fn with_losses(case: &Case) -> Case {
+pub(crate) fn with_losses(case: &AnyScenario) -> AnyScenario {
     losses(case).fold(case.clone(), |case, name| case.with_invariant(name, false).unwrap_or(case))
 }
 
 /// Whether a violation of `statement` is lost data or a wrong answer.
-pub(crate) fn is_harm(case: &Case, statement: &Statement) -> bool {
+pub(crate) fn is_harm(case: &AnyScenario, statement: &Statement) -> bool {
     statement.kind == Kind::Guarantee || losses(case).any(|it| it == statement.name)
 }
 
-fn losses(case: &Case) -> impl Iterator<Item = &'static str> + use<> {
-    case.cluster.any().map(|it| it.0.data_losses()).into_iter().flatten()
+fn losses(case: &AnyScenario) -> impl Iterator<Item = &'static str> + use<> {
+    case.data_losses()
 }

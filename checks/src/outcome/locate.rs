@@ -3,7 +3,7 @@
 
 use holdfast_cluster::diagnosis::Trigger;
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 
 /// The function that handles an input.
 #[derive(Clone, Debug)]
@@ -18,7 +18,7 @@ pub(crate) struct Handler {
 /// Finds things in the sources of a family. A location is a file and a line: `src/protocol.rs:12`.
 pub(crate) trait Locate {
     /// The row of a scenario in its table.
-    fn row(&self, _: &Entry) -> Option<String> {
+    fn row(&self, _: &AnyScenario) -> Option<String> {
         None
     }
 

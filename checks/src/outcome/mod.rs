@@ -7,14 +7,14 @@ mod wording;
 
 pub use wording::{happened, marked, rule};
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::verdict::{Judgement, Status};
 
 /// A scenario with its results.
 #[derive(Clone, Debug)]
 pub struct Outcome<'a> {
     /// The scenario that was explored.
-    pub entry: &'a Entry,
+    pub entry: &'a AnyScenario,
     /// The results of its search, compared with its claims.
     pub judgement: Judgement,
 }

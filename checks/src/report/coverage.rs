@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use holdfast_cluster::Kind;
 
 use super::{Outcome, Tone, by_family, columns, styled};
-use crate::units::thousands;
+use holdfast_text::thousands;
 
 /// The name under which reports list the tests of a black box's audit, after the kinds of steps.
 pub(super) const AUDIT: &str = "audit tests a merge";

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use super::{Tone, columns, styled};
 use crate::designs::{Answer, COLUMNS, Cell, Designs, LATENCY, Latency};
 
+#[cfg(feature = "documents")]
 pub(crate) const LEGEND: [(&str, &str); 6] = [
     (
         "holds",
@@ -39,6 +40,7 @@ pub(super) const SHORT_LEGEND: [&str; 3] = [
     CALM,
 ];
 
+#[cfg(feature = "documents")]
 pub(crate) const FAULTS: &str = "Messages may be late or lost. The first column tries a failover with a crash, skewed clocks, \
     two writers with a timeout, and the loss of one machine. The next three try failovers, and the third and fourth also skewed clocks. \
     Each of these trials has a fixed script of up to three requests. For the first four columns, a client at replica 0 and one at replica 1 also share any three writes, deletions and reads of one key, or two with certification. Links are then ordered, and replica 1 takes over the log, or replica 0 crashes in a design without one. \

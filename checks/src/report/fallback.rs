@@ -13,8 +13,8 @@ use crate::describe::faults;
 use crate::outcome::locate::Locate;
 use crate::run::stages::too_large::{Fallback, Smaller};
 use crate::source;
-use crate::units::thousands;
 use crate::verdict::words;
+use holdfast_text::thousands;
 
 impl Fallback<'_> {
     pub(super) fn write(

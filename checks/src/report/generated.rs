@@ -6,8 +6,8 @@ use std::io::{self, Write};
 use super::prose::{paragraph, sum};
 use super::{GeneratedResult, Tone, columns, styled};
 use crate::partition::Partition;
-use crate::units::{seconds, thousands};
 use crate::verdict::Status;
+use holdfast_text::{seconds, thousands};
 
 /// The worst status of all `surveys`.
 pub(crate) fn status_of(surveys: &[GeneratedResult]) -> Status {

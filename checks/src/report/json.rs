@@ -164,7 +164,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) ->
         "panicked": panicked,
         "environment": entry.environment,
         "requests": entry.clients.iter().map(|client| client.script.len()).sum::<usize>(),
-        "settings": configuration(&entry.settings),
+        "settings": configuration(entry.settings()),
         "properties": properties.collect::<Value>(),
     });
     if let Some(merges) = judgement.merges_tested() {

@@ -4,7 +4,7 @@
 use holdfast_cluster::Verdict;
 use holdfast_cluster::designs::{TRIALS, WRITABLE};
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::error::Failure;
 use crate::verdict::{Kind, Statement};
 
@@ -14,13 +14,13 @@ use crate::verdict::{Kind, Statement};
 /// witness; else the last property that holds, except that a single invariant does not count
 /// besides a liveness property.
 #[must_use]
-pub fn known_for(entry: &Entry) -> usize {
+pub fn known_for(entry: &AnyScenario) -> usize {
     of_a_trial(entry).unwrap_or_else(|| chosen(&entry.claims))
 }
 
 /// A trial of the table of designs checks several columns, but asks about the first. Where it also
 /// asks whether writes go on, that is the answer unless a write is lost.
-fn of_a_trial(entry: &Entry) -> Option<usize> {
+fn of_a_trial(entry: &AnyScenario) -> Option<usize> {
     let name = entry.name.strip_prefix("design-")?.split('+').next()?;
     let trials =
         TRIALS.iter().filter(|it| name.strip_suffix(it.name).is_some_and(|it| it.ends_with('-')));
@@ -47,12 +47,12 @@ fn chosen(claims: &[(Statement, Verdict)]) -> usize {
 /// The property to show, as an index into the claims of the returned scenario. An invariant that
 /// `entry` does not claim is added to it.
 pub(crate) fn to_show<'a>(
-    entry: &'a Entry,
+    entry: &'a AnyScenario,
     name: Option<&str>,
-) -> Result<(&'a Entry, usize), Failure> {
+) -> Result<(&'a AnyScenario, usize), Failure> {
     let Some(name) = name else { return Ok((entry, known_for(entry))) };
     // The leak is bounded by the scenarios that a user opens.
-    let entry = entry.with_invariant(name).map_or(entry, |it| Box::leak(Box::new(it)));
+    let entry = entry.with_fair_invariant(name).map_or(entry, |it| Box::leak(Box::new(it)));
     Ok((entry, entry.property(name)?))
 }
 

@@ -10,8 +10,8 @@ use crate::describe::{configuration, faults};
 use crate::explore::End;
 use crate::markdown::{cell, table};
 use crate::outcome::locate::Locate;
-use crate::units::thousands;
 use crate::verdict::{Finding, Judgement, qualified};
+use holdfast_text::thousands;
 
 /// The number of differences that the list of findings has.
 const MOST_FINDINGS: usize = 10;
@@ -67,7 +67,7 @@ pub fn verdicts<'a>(outcomes: impl IntoIterator<Item = &'a Outcome<'a>>) -> Stri
             let question = format!("{} `{}`", cell(entry.question), entry.name);
             rows.push([
                 once(question),
-                once(cell(&configuration(&entry.settings))),
+                once(cell(&configuration(entry.settings()))),
                 once(cell(&faults(&entry.environment))),
                 judged.statement.name.to_owned(),
                 verdict(judged.finding, judgement),

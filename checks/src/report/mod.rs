@@ -34,11 +34,11 @@ use std::time::Duration;
 
 use clap::ValueEnum;
 
+pub use crate::progress::Progress;
 pub(crate) use columns::columns;
 pub use coverage::{Covered, coverage, covered};
 pub(crate) use diagram::draw;
 pub(crate) use fitted::Fitted;
-pub use holdfast_family::progress::Progress;
 pub use html::{page, site};
 pub(crate) use itf::itf;
 pub use known_for::known_for;

@@ -23,5 +23,5 @@ pub(super) fn indented(words: &str, width: usize, out: &mut dyn Write) -> io::Re
 
 /// A total, with separators between thousands.
 pub(super) fn sum<T>(all: &[T], of: fn(&T) -> usize) -> String {
-    crate::units::thousands(all.iter().map(of).sum())
+    holdfast_text::thousands(all.iter().map(of).sum())
 }

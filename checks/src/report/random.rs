@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::Tone;
 use super::prose::{paragraph, sum};
 use crate::run::stages::random::RandomResult;
-use crate::units::seconds;
+use holdfast_text::seconds;
 
 impl RandomResult {
     pub(super) fn json(&self, status: &str) -> Value {

@@ -6,8 +6,8 @@ use std::io::{self, Write};
 use super::prose::{paragraph, sum};
 use super::{Length, Tone, generated, trace, wrap_whole};
 use crate::run::stages::single_replica::{SingleReplicaResult, WholeRun};
-use crate::units::{seconds, thousands};
 use crate::verdict::Status;
+use holdfast_text::{seconds, thousands};
 
 pub(crate) fn status_of(isolated: &[SingleReplicaResult]) -> Status {
     isolated.iter().map(SingleReplicaResult::status).max().unwrap_or(Status::Fine)

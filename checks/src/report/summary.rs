@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::time::Duration;
 
-use holdfast_family::generated::RANDOM_RUNS;
-use holdfast_family::invariants::served;
+use holdfast_scenarios::generated::RANDOM_RUNS;
+use holdfast_scenarios::invariants::served;
 
 use super::diagnosis::Diagnosed;
 use super::known_for::known_for;
@@ -17,15 +17,15 @@ use super::{
     Findings, GeneratedResult, Outcome, Tone, count, designs, rule, single_replica, stages, status,
     styled, trace, wrap_whole as wrap,
 };
-use crate::catalog::{Entry, program};
+use crate::catalog::{AnyScenario, program};
 use crate::describe::configuration;
 use crate::designs::{Answer, Designs};
 use crate::explore::{Cause as Ending, Trace};
 use crate::outcome::differences::{Difference, Gravity};
 use crate::outcome::harm::Harm;
 use crate::outcome::locate::Locate;
-use crate::units::{seconds, thousands};
 use crate::verdict::{Judged, Status};
+use holdfast_text::{seconds, thousands};
 
 /// The number of differences of one gravity that are listed.
 const MOST_LISTED: usize = 8;
@@ -49,7 +49,7 @@ pub fn summary(
 pub(crate) struct Remarks<'a> {
     pub(crate) locator: &'a dyn Locate,
     /// Converts a failure in a generated scenario into a row for `scenarios!`.
-    pub(crate) row: &'a dyn Fn((&Entry, &Judged)) -> Option<String>,
+    pub(crate) row: &'a dyn Fn((&AnyScenario, &Judged)) -> Option<String>,
 }
 
 impl Remarks<'_> {
@@ -66,7 +66,7 @@ pub(super) fn write(
 ) -> io::Result<()> {
     // Only the most serious finding gets a row. That takes a search, so all lengths share it.
     let row = OnceCell::new();
-    let row = |finding: (&Entry, &Judged)| row.get_or_init(|| (remarks.row)(finding)).clone();
+    let row = |finding: (&AnyScenario, &Judged)| row.get_or_init(|| (remarks.row)(finding)).clone();
     let remarks = &Remarks { row: &row, ..*remarks };
     let report =
         |length, out: &mut dyn Write| write_at(findings, remarks, took, (width, length), out);
@@ -294,7 +294,7 @@ pub(crate) fn in_full(
         judged.and_then(|judged| served(judged.statement.name)),
         Some(format!("Scenario: {} ({}): {}", entry.name, entry.family, entry.question)),
         remarks.locator.row(entry).map(|place| format!("Row: {place}")),
-        Some(format!("Configuration: {}", configuration(&entry.settings))),
+        Some(format!("Configuration: {}", configuration(entry.settings()))),
     ];
     lines.iter().flatten().try_for_each(|line| indented(line, width, out))?;
     writeln!(out)?;
@@ -303,7 +303,7 @@ pub(crate) fn in_full(
         // mislead.
         true => trace::brief(&Trace { violation: None, ..found.clone() }, width),
         false => {
-            let harm = judged.and_then(|it| Harm::after(&entry.case(), it));
+            let harm = judged.and_then(|it| Harm::after(entry, it));
             let rest = harm.map(|it| trace::briefly_to_harm(found, &it, width));
             trace::brief(found, width) + &rest.unwrap_or_default()
         }

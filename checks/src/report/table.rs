@@ -15,8 +15,8 @@ use super::{
 use crate::explore::{End, Exploration, Kept};
 use crate::outcome::differences::Difference;
 use crate::outcome::locate::Locate;
-use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Judged, Judgement, Status, qualified, words};
+use holdfast_text::{seconds, thousands};
 
 pub(super) fn write(
     findings: &Findings<'_>,

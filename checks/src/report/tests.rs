@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use holdfast_cluster::Verdict;
 use holdfast_cluster::traffic::Form;
-use holdfast_family::generated::random::{Backlog, BacklogFailure};
 use holdfast_prove::induction::{Answer, Obligation, POSSIBLE};
 use holdfast_prove::theorem::Proof;
+use holdfast_scenarios::generated::random::{Backlog, BacklogFailure};
 use serde_json::Value;
 
 use super::{Format, Outcome, Remarks, write_results};

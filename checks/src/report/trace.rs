@@ -5,7 +5,7 @@ use holdfast_cluster::{Field, Film, Row};
 use super::{columns, wrap_whole};
 use crate::explore::Trace;
 use crate::outcome::harm::Harm;
-use crate::spelling::capitalised;
+use holdfast_text::capitalised;
 
 /// The maximum number of steps with effects in a summary.
 const FEW_STEPS: usize = 16;

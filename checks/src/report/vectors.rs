@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use super::Tone;
 use super::prose::{indented, paragraph};
-use crate::units::thousands;
 use crate::vectors::diff::{BehaviourDiff, ChangedStep};
+use holdfast_text::thousands;
 
 impl BehaviourDiff {
     /// The sentence above the differences.

@@ -45,6 +45,7 @@ impl Deliveries {
             };
             let is_excused = |form: &Form| {
                 family
+                    .omissions
                     .never_delivered
                     .iter()
                     .any(|(listed, _)| *listed == gap(form, true).to_string())

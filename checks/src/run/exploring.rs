@@ -1,18 +1,18 @@
-//! Turns scenarios into jobs for the search, with the limits and options of a run.
+//! Explores scenarios with the limits and options of a run.
 
 use std::time::Duration;
 
 use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{Tier, Verdict};
 
-use crate::catalog::{Entry, is_own};
-use crate::explore::{Reductions, Storage, interrupt};
+use crate::catalog::{AnyScenario, is_own};
+use crate::explore::{Reductions, Resources, Storage, interrupt};
 use crate::outcome::Outcome;
 use crate::outcome::differences::has_violation;
 use crate::resources::Limits;
 use crate::run::deliveries::Deliveries;
 use crate::run::gaps::Deliverer;
-use crate::schedule::{self, Allowance, Caller, Job, Observer, Resources};
+use crate::schedule::{self, Allowance, Caller, Observer, Schedule};
 use crate::verdict::{Judgement, Kind, Status};
 
 /// The scenarios that are explored again with every message get 15 seconds in total, or 5 after the
@@ -41,7 +41,7 @@ pub(crate) struct Exploring<'a> {
 
 /// The scenarios of one call, as the scheduler asks about them.
 struct Batch<'a> {
-    entries: &'a [&'a Entry],
+    entries: &'a [&'a AnyScenario],
     deliveries: &'a Deliveries,
     is_guided: bool,
 }
@@ -77,37 +77,36 @@ impl Caller for Batch<'_> {
 impl Exploring<'_> {
     pub(crate) fn explore<'a>(
         &self,
-        entries: &[&'a Entry],
+        entries: &[&'a AnyScenario],
         observer: &mut dyn Observer,
     ) -> Vec<Outcome<'a>> {
-        self.run(entries, &jobs(entries, self.limits, self.ends_early), observer)
+        self.run(entries, &|it| Allowance::Own(self.limits.time(it.tier)), observer)
     }
 
     /// Explores scenarios that have exploded. The quick ones share their time, so that the run ends
     /// however many there are.
     pub(crate) fn explore_exploded<'a>(
         &self,
-        entries: &[&'a Entry],
+        entries: &[&'a AnyScenario],
         observer: &mut dyn Observer,
     ) -> Vec<Outcome<'a>> {
-        let mut jobs = jobs(entries, self.limits, self.ends_early);
-        for (job, entry) in jobs.iter_mut().zip(entries) {
-            if self.limits.time.is_none() && entry.tier == Tier::Quick {
-                job.time = Allowance::Shared { time: EXPLODED, once_violated: EXPLODED };
-            }
-        }
-        self.run(entries, &jobs, observer)
+        let time = |entry: &AnyScenario| match (self.limits.time, entry.tier) {
+            (None, Tier::Quick) => Allowance::Shared { time: EXPLODED, once_violated: EXPLODED },
+            (_, tier) => Allowance::Own(self.limits.time(tier)),
+        };
+        self.run(entries, &time, observer)
     }
 
     fn run<'a>(
         &self,
-        entries: &[&'a Entry],
-        jobs: &[Job<'_>],
+        entries: &[&'a AnyScenario],
+        time: &(dyn Fn(&AnyScenario) -> Allowance + Sync),
         observer: &mut dyn Observer,
     ) -> Vec<Outcome<'a>> {
         let resources = Resources { storage: self.storage.clone(), ..self.resources(entries) };
         let batch = Batch { entries, deliveries: self.deliveries, is_guided: self.is_guided };
-        outcomes(entries, schedule::run(jobs, resources, &batch, observer))
+        let schedule = Schedule { resources, time, ends_early: self.ends_early };
+        outcomes(entries, schedule::run(entries, schedule, &batch, observer))
     }
 
     /// Looks for violations that a wrong `is_obsolete` has hidden: the scenarios among `explored`
@@ -127,15 +126,13 @@ impl Exploring<'_> {
         misled.sort_by_key(|it| it.judgement.exploration.states);
         // The leak is bounded, because the process ends after its report.
         let relaxed = Vec::leak(misled.iter().filter_map(|it| it.entry.relaxed()).collect());
-        let entries: Vec<&Entry> = relaxed.iter().collect();
-        let mut jobs = jobs(&entries, self.limits, self.ends_early);
-        if self.limits.time.is_none() {
-            jobs.iter_mut().for_each(|job| job.time = RELAXED);
-        }
+        let entries: Vec<&AnyScenario> = relaxed.iter().collect();
+        let time = &|_: &AnyScenario| self.limits.time.map_or(RELAXED, Allowance::Own);
+        let schedule =
+            Schedule { resources: self.resources(&entries), time, ends_early: self.ends_early };
         let batch =
             Batch { entries: &entries, deliveries: &Deliveries::default(), is_guided: false };
-        let mut outcomes =
-            outcomes(&entries, schedule::run(&jobs, self.resources(&entries), &batch, &mut ()));
+        let mut outcomes = outcomes(&entries, schedule::run(&entries, schedule, &batch, &mut ()));
         outcomes.retain(|it| it.judgement.status() != Status::Fine);
         outcomes
     }
@@ -147,23 +144,15 @@ impl Exploring<'_> {
                 && outcomes.into_iter().any(|it| has_violation(it.entry, &it.judgement))
     }
 
-    fn resources(&self, entries: &[&Entry]) -> Resources {
+    fn resources(&self, entries: &[&AnyScenario]) -> Resources {
         self.limits.resources(entries.iter().map(|entry| entry.tier), self.fail_fast)
     }
 }
 
-pub(crate) fn jobs<'a>(entries: &[&'a Entry], limits: &Limits, ends_early: bool) -> Vec<Job<'a>> {
-    let job = |entry: &&'a Entry| Job {
-        name: entry.name,
-        cluster: &*entry.cluster,
-        claims: entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed))).collect(),
-        time: Allowance::Own(limits.time(entry.tier)),
-        ends_early,
-    };
-    entries.iter().map(job).collect()
-}
-
-pub(crate) fn outcomes<'a>(entries: &[&'a Entry], judgements: Vec<Judgement>) -> Vec<Outcome<'a>> {
+pub(crate) fn outcomes<'a>(
+    entries: &[&'a AnyScenario],
+    judgements: Vec<Judgement>,
+) -> Vec<Outcome<'a>> {
     entries.iter().zip(judgements).map(|(entry, judgement)| Outcome { entry, judgement }).collect()
 }
 
@@ -204,17 +193,23 @@ mod tests {
 
 /// Explores scenarios within `limits`. With `fail_fast`, it stops at the first difference from a
 /// claim.
-pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
+pub fn explore<'a>(
+    entries: Vec<&'a AnyScenario>,
+    limits: &Limits,
+    fail_fast: bool,
+) -> Vec<Outcome<'a>> {
     observed(&entries, limits, fail_fast, &mut ())
 }
 
 /// Like [`explore`], for an `observer` that follows the searches and may stop them.
 pub(crate) fn observed<'a>(
-    entries: &[&'a Entry],
+    entries: &[&'a AnyScenario],
     limits: &Limits,
     fail_fast: bool,
     observer: &mut dyn Observer,
 ) -> Vec<Outcome<'a>> {
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), fail_fast);
-    outcomes(entries, schedule::run(&jobs(entries, limits, is_own()), resources, &(), observer))
+    let time = &|it: &AnyScenario| Allowance::Own(limits.time(it.tier));
+    let schedule = Schedule { resources, time, ends_early: is_own() };
+    outcomes(entries, schedule::run(entries, schedule, &(), observer))
 }

@@ -18,9 +18,9 @@ pub(crate) mod plan;
 pub(crate) mod rows;
 pub(crate) mod stages;
 
+use crate::progress::labelled;
 use holdfast_cluster::Tier;
-use holdfast_family::progress::labelled;
-use holdfast_family::workloads::Depth;
+use holdfast_scenarios::workloads::Depth;
 
 use crate::catalog::is_own;
 use crate::designs::Designs;

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use crate::progress::announce;
 use holdfast_cluster::Tier;
-use holdfast_family::alone::ALONE;
-use holdfast_family::generated::GENERATED;
-use holdfast_family::progress::announce;
-use holdfast_family::runs::RandomRuns;
+use holdfast_scenarios::alone::ALONE;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::generated::GENERATED;
 
 use super::deliveries::Deliveries;
 use super::exploring::Exploring;
-use crate::catalog::{Entry, Family, family, find};
+use crate::catalog::{AnyScenario, Family, family, find};
 use crate::change::{Changed, Sources, reaching};
 use crate::error::Failure;
 use crate::explore::Storage;
@@ -51,7 +51,7 @@ pub(crate) struct Plan<'a> {
     pub(crate) sources: Option<&'a Sources>,
     pub(crate) options: Options<'a>,
     pub(crate) storage: Storage,
-    pub(crate) scenarios: Vec<&'a Entry>,
+    pub(crate) scenarios: Vec<&'a AnyScenario>,
     /// The families whose generated scenarios are explored.
     pub(crate) generating: Vec<&'a Family>,
     /// The families that get the single-replica check.

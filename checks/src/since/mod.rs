@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{env, fs};
 
-use holdfast_family::generated::SEPARATOR;
+use holdfast_scenarios::generated::SEPARATOR;
 use serde_json::Value;
 
 use crate::catalog::is_own;
@@ -16,7 +16,7 @@ use crate::change::Sources;
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::report::{cell, columns, markdown_table};
-use crate::units::thousands;
+use holdfast_text::thousands;
 pub(crate) use weakened::weakened;
 
 /// The number of rows of a table.

@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use holdfast_vectors::case::{Input, names, with_lines};
-use holdfast_vectors::encoding::{self, Change as Encoded, Encoding};
-use holdfast_vectors::random::Runs;
-use holdfast_vectors::replay::{Change, Halt, replay};
-use holdfast_vectors::{Case, Specification, choose};
+use holdfast_space::vectors::case::{Input, names, with_lines};
+use holdfast_space::vectors::encoding::{self, Change as Encoded, Encoding};
+use holdfast_space::vectors::random::Runs;
+use holdfast_space::vectors::replay::{Change, Halt, replay};
+use holdfast_space::vectors::{Case, Specification, choose};
 
 use super::protocols::Specified;
 use super::rules::Rule;

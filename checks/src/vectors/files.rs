@@ -3,9 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use holdfast_vectors::case::WrongLine;
-use holdfast_vectors::encoding::{self, Encoding};
-use holdfast_vectors::{Case, Specification, case, eager};
+use holdfast_space::vectors::case::WrongLine;
+use holdfast_space::vectors::encoding::{self, Encoding};
+use holdfast_space::vectors::{Case, Specification, case, eager};
 
 use super::protocols::Specified;
 use crate::error::Failure;

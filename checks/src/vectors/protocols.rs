@@ -5,11 +5,9 @@
     allow(dead_code, reason = "some protocols may be left out")
 )]
 
-use holdfast_contract::settings::Deployed;
-use holdfast_contract::vocabulary::Request;
-use holdfast_family::family::Protocols;
-use holdfast_family::generated::with_each_setting;
-use holdfast_vectors::{Description, Recordable, Section, Specification};
+use holdfast_cluster::definition::AnyDefinition;
+use holdfast_scenarios::generated::with_each_setting;
+use holdfast_space::vectors::{Recordable, Section, Specification};
 use serde_json::{Value, json};
 
 /// A protocol with a specification.
@@ -35,7 +33,7 @@ impl Specified {
 pub const SPECIFIED: &[Specified] = &[
     #[cfg(feature = "single-leader")]
     Specified {
-        family: holdfast_single_leader::SingleLeader::NAME,
+        family: "single-leader",
         folder: "single-leader",
         specification: || {
             let sections = &[
@@ -46,66 +44,82 @@ pub const SPECIFIED: &[Specified] = &[
                 TRANSACTIONS_AND_TTLS,
                 LOST_DISKS,
             ];
-            let description = described(sections, holdfast_single_leader::SingleLeader::supports);
-            Specification::new(Description { disk: disk_of_a_log, ..description })
+            let mut specification = specification::<holdfast_single_leader::SingleLeader>(
+                &holdfast_single_leader::definition::DEFINITION,
+                sections,
+            );
+            specification.disk = disk_of_a_log;
+            specification
         },
     },
     #[cfg(feature = "convergent")]
     Specified {
-        family: holdfast_convergent::Convergent::NAME,
+        family: "multi-leader",
         folder: "multi-leader/convergent",
         specification: || {
             let sections = &[FIRST_PAGE_WITH_BATCHES, DATA_TYPES, LOST_DISKS];
-            Specification::new(described(sections, holdfast_convergent::Convergent::supports))
+            specification::<holdfast_convergent::Convergent>(
+                &holdfast_convergent::definition::DEFINITION,
+                sections,
+            )
         },
     },
     #[cfg(feature = "home-region")]
     Specified {
-        family: holdfast_home_region::HomeRegion::NAME,
+        family: "multi-leader-home-region",
         folder: "multi-leader/home-region",
         specification: || {
             let sections = &[FIRST_PAGE_WITH_BATCHES, LOST_DISKS, LOST_REGIONS];
-            Specification::new(described(sections, holdfast_home_region::HomeRegion::supports))
+            specification::<holdfast_home_region::HomeRegion>(
+                &holdfast_home_region::definition::DEFINITION,
+                sections,
+            )
         },
     },
     #[cfg(feature = "locking")]
     Specified {
-        family: holdfast_locking::Locking::NAME,
+        family: "multi-leader-locking",
         folder: "multi-leader/locking",
         specification: || {
-            Specification::new(described(
-                &[FIRST_PAGE, LOST_DISKS],
-                holdfast_locking::Locking::supports,
-            ))
+            let sections = &[FIRST_PAGE, LOST_DISKS];
+            specification::<holdfast_locking::Locking>(
+                &holdfast_locking::definition::DEFINITION,
+                sections,
+            )
         },
     },
     #[cfg(feature = "certification")]
     Specified {
-        family: holdfast_certification::Certification::NAME,
+        family: "multi-leader-certification",
         folder: "multi-leader/certification",
         specification: || {
             // The later sections are those of the log, on the single leader's page.
             let sections = &[FIRST_PAGE_WITH_BATCHES, SNAPSHOTS, TTLS, LOST_DISKS];
-            let description = described(sections, holdfast_certification::Certification::supports);
-            Specification::new(Description { disk: disk_of_a_log, ..description })
+            let mut specification = specification::<holdfast_certification::Certification>(
+                &holdfast_certification::definition::DEFINITION,
+                sections,
+            );
+            specification.disk = disk_of_a_log;
+            specification
         },
     },
     #[cfg(feature = "leaderless")]
     Specified {
-        family: holdfast_leaderless::Leaderless::NAME,
+        family: "leaderless",
         folder: "leaderless",
         specification: || {
-            use holdfast_leaderless::{Leaderless, Patience};
-            let description = described(
-                &[FIRST_PAGE_WITH_QUORUMS, FEWER_HOMES, LOST_DISKS_IN_BATCHES],
-                Leaderless::supports,
+            let sections = &[FIRST_PAGE_WITH_QUORUMS, FEWER_HOMES, LOST_DISKS_IN_BATCHES];
+            let mut specification = specification::<holdfast_leaderless::Leaderless>(
+                &holdfast_leaderless::definition::DEFINITION,
+                sections,
             );
-            // The default timers of nodes, in ticks of a millisecond.
-            let completed = |it| Leaderless {
-                patience: Some(Patience { fallback: 200, deadline: 1_000 }),
-                ..it
+            specification.completed = |it| {
+                use holdfast_leaderless::{Leaderless, Patience};
+                // The default timers of nodes, in ticks of a millisecond.
+                let patience = Some(Patience { fallback: 200, deadline: 1_000 });
+                it.replaced(&Leaderless { patience, ..*it.typed() })
             };
-            Specification::new(Description { completed, ..description })
+            specification
         },
     },
 ];
@@ -157,25 +171,15 @@ const LOST_DISKS_IN_BATCHES: Section = Section { settings: BATCHES, ..LOST_DISKS
 const LOST_REGIONS: Section =
     Section { title: "Lost regions", introduces: &["Silence"], settings: &[] };
 
-/// The description of a protocol that is tried with each value of each setting, and with the
+/// The specification of a protocol that is tried with each value of each setting, and with the
 /// configurations of its scenarios.
-fn described<P: Protocols + Recordable + Deployed>(
-    sections: &'static [Section],
-    supports: fn(&P, &Request) -> bool,
-) -> Description<P> {
-    let scenarios = P::sections().iter().flat_map(|section| section.scenarios);
-    let examples = with_each_setting(3)
-        .into_iter()
-        .map(|(_, it)| it)
-        .chain(scenarios.map(|it| it.protocol.clone()));
-    Description {
-        sections,
-        table: <P as Protocols>::table().expect("a protocol of nodes has a table of settings"),
-        examples: examples.collect(),
-        completed: |it| it,
-        supports,
-        disk: |it| it,
-    }
+fn specification<P: Recordable>(
+    definition: &'static AnyDefinition,
+    sections: &[Section],
+) -> Specification {
+    let each_setting = with_each_setting(definition, 3).into_iter().map(|(_, it)| it);
+    let examples = each_setting.chain(definition.scenarios().map(|it| it.protocol.clone()));
+    Specification::new::<P>(definition, sections, examples.collect())
 }
 
 /// The fields of the single leader's `Durable` and the nonce of its recovery, or else a

@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use holdfast_vectors::case::{Input, names, with_lines};
-use holdfast_vectors::{Case, Section, Specification};
+use holdfast_space::vectors::case::{Input, names, with_lines};
+use holdfast_space::vectors::{Case, Section, Specification};
 
 use super::protocols::Specified;
 use crate::error::Failure;

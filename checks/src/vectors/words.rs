@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_vectors::Case;
-use holdfast_vectors::case::{Input, Output, names};
-use holdfast_vectors::json::variant;
+use holdfast_space::vectors::Case;
+use holdfast_space::vectors::case::{Input, Output, names};
+use holdfast_space::vectors::json::variant;
 use serde_json::Value;
 
 /// The maximum number of characters of a value in a sentence.

@@ -3,14 +3,12 @@
 
 use std::sync::Arc;
 
-use holdfast_check::explore::{
-    End, Explorable, Exploration, Merging, Reductions, SearchOptions, Sought,
-};
+use holdfast_check::explore::{End, Exploration, Merging, Reductions, SearchOptions, Sought};
 use holdfast_models::cluster::{Cluster, Environment, Narrate, Property, narrate};
 use holdfast_models::protocol::{Effects, Input, Protocol, Purpose, Renamer};
 use holdfast_models::vocabulary::{Rename, Renaming, ReplicaId, Timestamp};
 
-use crate::support::supervised::supervised;
+use crate::support::supervised::{erased, supervised};
 
 /// Replica 0 sends numbers to two followers. No replica has a disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -120,7 +118,7 @@ fn searches(cluster: &Cluster<Numbers>) -> [Exploration; 3] {
     [(Reductions::Symmetry, 1), (Reductions::Symmetry, 3), (Reductions::Merging(Merging::EAGER), 1)]
         .map(|(reductions, threads)| {
             supervised(|ticket| {
-                cluster.explore(
+                erased(cluster).explore(
                     &Sought::Everything,
                     SearchOptions::with(reductions).threads(threads),
                     ticket,
@@ -134,14 +132,14 @@ fn searches(cluster: &Cluster<Numbers>) -> [Exploration; 3] {
 fn steps_to_an_effect(protocol: Numbers, environment: Environment) -> Option<usize> {
     let cluster = cluster(protocol, environment);
     let whole = supervised(|ticket| {
-        cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
+        erased(&cluster).explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
     });
     for found in searches(&cluster) {
         assert!(matches!(found.end, End::Exhausted), "{:?}", found.end);
         assert_eq!(found.traces, whole.traces);
     }
     let trace = whole.traces[0].as_ref()?;
-    assert_eq!(cluster.retrace(&trace.path, 0).as_ref(), Some(trace));
+    assert_eq!(erased(&cluster).retrace(&trace.path, 0).as_ref(), Some(trace));
     Some(trace.steps())
 }
 
@@ -179,7 +177,7 @@ fn one_asymmetric_step_is_detected_at_either_replica() {
         let cluster = cluster(Numbers::Rounds { faulty }, ONCE);
         for threads in [1, 3] {
             let found = supervised(|ticket| {
-                cluster.explore(
+                erased(&cluster).explore(
                     &Sought::Everything,
                     SearchOptions::default().threads(threads),
                     ticket,

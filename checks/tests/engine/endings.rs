@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-use holdfast_check::explore::{Cause, End, Engine, Explorable, Exploration, SearchOptions, Sought};
+use holdfast_check::explore::{Cause, End, Engine, Exploration, SearchOptions, Sought};
 use holdfast_models::cluster::calm::Recovering;
 use holdfast_models::cluster::script::{call, client, write};
 use holdfast_models::cluster::{
@@ -13,7 +13,7 @@ use holdfast_models::protocol::Purpose;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::tiny::{Event, Tiny, Turn};
-use crate::support::supervised::supervised;
+use crate::support::supervised::{erased, supervised};
 
 const ONE_WRITE: &[Client] = &[client(&[write("x", "1", 0)])];
 const ONCE: Environment = Environment::CALM.arriving_once();
@@ -33,9 +33,15 @@ fn cluster(
 /// The results of Holdfast's search and of Stateright's.
 fn both(cluster: &Cluster<Tiny>) -> [Exploration; 2] {
     [
-        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket)),
         supervised(|ticket| {
-            cluster.explore(&Sought::Everything, SearchOptions::by(Engine::Stateright), ticket)
+            erased(cluster).explore(&Sought::Everything, SearchOptions::default(), ticket)
+        }),
+        supervised(|ticket| {
+            erased(cluster).explore(
+                &Sought::Everything,
+                SearchOptions::by(Engine::Stateright),
+                ticket,
+            )
         }),
     ]
 }
@@ -72,8 +78,9 @@ fn a_violation_that_cannot_be_repeated_is_an_error() {
     let draws = |turn: &mut Turn<'_>, _| _ = turn.add(BOOTS.fetch_add(1, Ordering::Relaxed));
     let idle = Cluster { clients: &[], ..cluster(draws, ONCE, &[EMPTY]) };
     assert!(idle.problem_at_start().is_some_and(|it| it.contains("not deterministic")));
-    let found =
-        supervised(|ticket| idle.explore(&Sought::Everything, SearchOptions::default(), ticket));
+    let found = supervised(|ticket| {
+        erased(&idle).explore(&Sought::Everything, SearchOptions::default(), ticket)
+    });
     assert!(
         matches!(found.end, End::Panicked { message, .. } if message.contains("not deterministic"))
     );
@@ -161,7 +168,7 @@ fn a_search_that_ends_early_finds_the_same_with_any_number_of_threads() {
     let digits = Cluster { clients: &[], ..cluster(notes_writes, Environment::CALM, &[zeros]) };
     let [one, two] = [1, 2].map(|threads| {
         let found = supervised(|ticket| {
-            digits.explore(
+            erased(&digits).explore(
                 &Sought::Nearest(vec![0]),
                 SearchOptions::default().threads(threads),
                 ticket,

@@ -6,9 +6,7 @@
 
 use std::sync::Arc;
 
-use holdfast_check::explore::{
-    End, Engine, Explorable, Merging, Reductions, SearchOptions, Sought,
-};
+use holdfast_check::explore::{End, Engine, Merging, Reductions, SearchOptions, Sought};
 use holdfast_models::cluster::NetworkKind::{AtMostOnce, Datagram, Fifo};
 use holdfast_models::cluster::script::{client, write};
 use holdfast_models::cluster::{
@@ -19,7 +17,7 @@ use holdfast_models::protocol::SyncPolicy::{BeforeRelease, Lazy};
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::tiny::{Event, RECOVERING, Tiny, Turn};
-use crate::support::supervised::supervised;
+use crate::support::supervised::{erased, supervised};
 
 const CALM: Environment = Environment::CALM;
 /// Only the first replica fails.
@@ -73,12 +71,14 @@ impl Bug {
         let mut searches =
             [Reductions::None, Reductions::USUAL, Reductions::Merging(Merging::EAGER)]
                 .map(|it| {
-                    supervised(|ticket| cluster.explore(all, SearchOptions::with(it), ticket))
+                    supervised(|ticket| {
+                        erased(&cluster).explore(all, SearchOptions::with(it), ticket)
+                    })
                 })
                 .to_vec();
         if !property.is_liveness() {
             searches.push(supervised(|ticket| {
-                cluster.explore(all, SearchOptions::by(Engine::Stateright), ticket)
+                erased(&cluster).explore(all, SearchOptions::by(Engine::Stateright), ticket)
             }));
         }
         let steps = searches[0].traces[0].as_ref().map(|it| it.steps());
@@ -89,7 +89,7 @@ impl Bug {
         if !property.is_liveness() {
             // Walks end at the first violation.
             let seeds = if steps.is_some() { 0..100_000 } else { 0..300 };
-            let walked = supervised(|ticket| cluster.walk(seeds, 30, &[0], ticket));
+            let walked = supervised(|ticket| erased(&cluster).walk(seeds, 30, &[0], ticket));
             assert_eq!(walked.violated.len(), steps.iter().len(), "walks in {environment:?}");
         }
         steps.is_some()
@@ -361,7 +361,11 @@ fn a_crash_loses_messages_for_good() {
     };
     for (environment, is_violated) in [(FIRST.with_crashes(1), true), (CALM, false)] {
         let found = supervised(|ticket| {
-            cluster(environment).explore(&Sought::Everything, SearchOptions::default(), ticket)
+            erased(&cluster(environment)).explore(
+                &Sought::Everything,
+                SearchOptions::default(),
+                ticket,
+            )
         });
         assert_eq!(found.traces[0].is_some(), is_violated);
     }

@@ -3,15 +3,15 @@
 #[path = "../../benches/loosened/mod.rs"]
 mod loosened;
 
-use holdfast_check::catalog::Entry;
+use holdfast_check::catalog::AnyScenario;
 use holdfast_check::explore::{Cause, End, Guided, SearchOptions, Sought, Strategy};
-use holdfast_family::guided::beside;
+use holdfast_check::guided::beside;
 
 use crate::support::quick::of_size;
 use crate::support::sample::few;
 use crate::support::supervised::supervised;
 
-fn loosened(name: &str) -> Entry {
+fn loosened(name: &str) -> AnyScenario {
     loosened::all().into_iter().find(|it| it.name == name).expect("it has a deep violation")
 }
 
@@ -26,8 +26,7 @@ fn each_strategy_finds_a_deep_bug_with_a_trace_that_the_cluster_repeats() {
         (Strategy::RareStates, "doubt-ends-with-any-entry"),
     ] {
         let entry = loosened(name);
-        let mut guided =
-            Guided::new(entry.cluster.any().expect("it is a scenario"), &[strategy], 1);
+        let mut guided = Guided::new(&entry.cluster, &[strategy], 1);
         let walked = supervised(|ticket| guided.advance(5_000_000, &[0], ticket));
         let [(_, _, trace)] = &walked.violated[..] else { panic!("{strategy:?} misses {name}") };
         assert!(entry.cluster.retrace(&trace.path, 0).is_some(), "{name}");
@@ -38,10 +37,9 @@ fn each_strategy_finds_a_deep_bug_with_a_trace_that_the_cluster_repeats() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_guided_search_violates_nothing_that_holds_in_all_states() {
     const STEPS: u64 = 60_000;
-    let is_checked = |it: &Entry| it.promised().len() > 3;
+    let is_checked = |it: &AnyScenario| it.promised().len() > 3;
     for (entry, _) in few(of_size(500..20_000).filter(|(it, _)| is_checked(it)), 20) {
-        let mut guided =
-            Guided::new(entry.cluster.any().expect("it is a scenario"), Strategy::ALL, 0);
+        let mut guided = Guided::new(&entry.cluster, Strategy::ALL, 0);
         let walked = supervised(|ticket| guided.advance(STEPS, &entry.promised(), ticket));
         assert!(
             walked.steps >= STEPS && walked.violated.is_empty() && walked.panicked.is_none(),
@@ -56,7 +54,7 @@ fn a_large_search_ends_with_the_same_guided_trace_on_any_number_of_threads() {
     let entry = loosened("old-entries-count");
     let [one, three] = [1, 3].map(|threads| {
         supervised(|ticket| {
-            beside(&*entry.cluster, vec![0], ticket, || {
+            beside(&entry.cluster, vec![0], ticket, || {
                 entry.cluster.explore(
                     &Sought::Everything,
                     SearchOptions::default().threads(threads),

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_models::cluster::{Action, Cluster, Judge, Property, State};
+use holdfast_models::cluster::{Action, Cluster, Judge, Narrate, Property, State};
 use holdfast_models::protocol::Protocol;
 use proptest::prelude::*;
 
@@ -11,14 +11,14 @@ use super::graph::{Graph, RECOVERS, SETTLES, graphs};
 use super::random::clusters;
 use super::table::Table;
 use crate::support::sample::part;
-use crate::support::supervised::supervised;
+use crate::support::supervised::{erased, supervised};
 use holdfast_check::explore::{
-    Cause, End, Explorable, Exploration, SearchOptions, Sought, Then, Trace, silently,
+    AnyCluster, Cause, End, Exploration, SearchOptions, Sought, Then, Trace, silently,
 };
 use holdfast_check::report::steps;
 use holdfast_check::verdict::{Finding, Kind};
 
-fn explored(cluster: &dyn Explorable, threads: usize) -> Exploration {
+fn explored(cluster: &AnyCluster, threads: usize) -> Exploration {
     supervised(|ticket| {
         cluster.explore(&Sought::Everything, SearchOptions::default().threads(threads), ticket)
     })
@@ -41,7 +41,7 @@ fn found_with_faults(
         edges: edges.iter().map(|edges| edges.to_vec()).collect(),
         good: good.iter().fold(0, |good, node| good | 1 << node),
     };
-    let exploration = explored(&graph.cluster(vec![property]), 1);
+    let exploration = explored(&erased(&graph.cluster(vec![property])), 1);
     assert!(matches!(exploration.end, End::Exhausted), "{:?}", exploration.end);
     exploration.traces[0].as_ref().map(|trace| (trace.steps(), trace.then))
 }
@@ -97,7 +97,7 @@ fn faults_can_cause_a_violation_and_never_prevent_one() {
 fn a_retraced_path_shows_a_violation_only_if_its_cycle_is_fair() {
     let followed = |edges: Vec<Vec<u8>>, path: &[usize]| {
         let cluster = Graph { edges, due: 2, good: 0b100 }.cluster(vec![SETTLES]);
-        cluster.retrace(path, 0).map(|trace| trace.then)
+        erased(&cluster).retrace(path, 0).map(|trace| trace.then)
     };
     let leave_from_one = vec![vec![1, 2], vec![0, 1], vec![2, 2]];
     assert_eq!(followed(leave_from_one.clone(), &[0, 0, 0]), Some(Then::Again(2)));
@@ -110,7 +110,7 @@ fn a_retraced_path_shows_a_violation_only_if_its_cycle_is_fair() {
 fn traces_separate_the_cycle_from_the_path_to_it() {
     let told = |edges: Vec<Vec<u8>>, good| {
         let cluster = Graph { edges, due: 1, good }.cluster(vec![SETTLES]);
-        let exploration = explored(&cluster, 1);
+        let exploration = explored(&erased(&cluster), 1);
         let trace = exploration.traces[0].as_ref().expect("it is violated");
         (steps(trace), trace.story.mermaid(None))
     };
@@ -139,7 +139,7 @@ fn a_search_that_was_stopped_decides_nothing() {
     let cluster = graph.cluster(vec![SETTLES, RECOVERS]);
     let exploration = supervised(|ticket| {
         ticket.stop(Cause::Interrupted);
-        cluster.explore(&Sought::Everything, SearchOptions::default(), ticket)
+        erased(&cluster).explore(&Sought::Everything, SearchOptions::default(), ticket)
     });
     assert!(matches!(exploration.end, End::Truncated(Cause::Interrupted)));
     for trace in &exploration.traces {
@@ -288,12 +288,9 @@ fn assert_shows<P: Protocol>(cluster: &Cluster<P>, property: usize, trace: &Trac
 
 /// Compares the results of the search with the naive ones. Returns the number of violated
 /// properties.
-fn compare<P: Protocol>(cluster: &Cluster<P>, explicit: &Explicit<P>) -> usize
-where
-    Cluster<P>: Explorable,
-{
-    let exploration = explored(cluster, 1);
-    let together = explored(cluster, 3);
+fn compare<P: Narrate>(cluster: &Cluster<P>, explicit: &Explicit<P>) -> usize {
+    let any = erased(cluster);
+    let (exploration, together) = (explored(&any, 1), explored(&any, 3));
     assert_eq!(together.traces, exploration.traces);
     for (property, trace) in exploration.traces.iter().enumerate() {
         let steps = trace.as_ref().map(depth);
@@ -305,7 +302,7 @@ where
         );
         if let Some(trace) = trace {
             assert_shows(cluster, property, trace);
-            assert_eq!(cluster.retrace(&trace.path, property).as_ref(), Some(trace));
+            assert_eq!(any.retrace(&trace.path, property).as_ref(), Some(trace));
         }
     }
     exploration.traces.iter().flatten().count()

@@ -4,9 +4,9 @@
 use std::cell::RefCell;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
-use holdfast_check::catalog::Entry;
+use holdfast_check::catalog::AnyScenario;
 use holdfast_check::explore::{
-    End, Explorable, Exploration, Merging, Reductions, SearchOptions, Sought,
+    AnyCluster, End, Exploration, Merging, Reductions, SearchOptions, Sought,
 };
 use holdfast_models::cluster::{Cluster, Narrate, NetworkKind, Property, Section, Symmetry, View};
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
@@ -17,9 +17,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::random::{clusters, naive};
 use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::{least, part, takes_the_slowest};
-use crate::support::supervised::supervised;
+use crate::support::supervised::{erased, supervised};
 
-fn merged(cluster: &dyn Explorable, when: Merging, threads: usize) -> Exploration {
+fn merged(cluster: &AnyCluster, when: Merging, threads: usize) -> Exploration {
     supervised(|ticket| {
         cluster.explore(
             &Sought::Everything,
@@ -31,7 +31,7 @@ fn merged(cluster: &dyn Explorable, when: Merging, threads: usize) -> Exploratio
 
 /// The scenarios to compare: the smallest that are forced to merge and the smallest that are not,
 /// or else all.
-fn compared() -> impl Iterator<Item = (&'static Entry, Exploration)> {
+fn compared() -> impl Iterator<Item = (&'static AnyScenario, Exploration)> {
     let unforced = Merging::USUAL.after;
     let ends = if takes_the_slowest() { [unforced, usize::MAX] } else { [3_000, 2 * unforced] };
     of_size(0..ends[0]).chain(of_size(unforced..ends[1]))
@@ -48,7 +48,7 @@ fn lengths(exploration: &Exploration) -> Vec<Option<usize>> {
     exploration.traces.iter().map(|trace| trace.as_ref().map(|it| it.path.len())).collect()
 }
 
-fn are_real(cluster: &dyn Explorable, exploration: &Exploration) -> bool {
+fn are_real(cluster: &AnyCluster, exploration: &Exploration) -> bool {
     let mut traces = exploration.traces.iter().enumerate();
     traces.all(|(property, trace)| {
         trace.iter().all(|it| cluster.retrace(&it.path, property).is_some())
@@ -60,10 +60,10 @@ fn are_real(cluster: &dyn Explorable, exploration: &Exploration) -> bool {
 fn merging_changes_no_verdict_and_no_length_of_a_scenario() {
     let mut count = 0;
     for (entry, full) in compared() {
-        let found = merged(&*entry.cluster, when(full.states), 1);
+        let found = merged(&entry.cluster, when(full.states), 1);
         assert!(matches!(found.end, End::Exhausted), "{}: {:?}", entry.name, found.end);
         assert_eq!(lengths(&found), lengths(&full), "{}", entry.name);
-        assert!(are_real(&*entry.cluster, &found), "{}", entry.name);
+        assert!(are_real(&entry.cluster, &found), "{}", entry.name);
         count += usize::from(found.is_merged);
     }
     assert!(count > least(200, ONE_IN), "merging has decided only {count} scenarios");
@@ -75,7 +75,7 @@ fn merging_counts_the_same_with_any_number_of_threads() {
     let mut count = 0;
     for (entry, _) in of_size(20_000..60_000).take(12) {
         let [alone, together] =
-            [1, 3].map(|threads| merged(&*entry.cluster, Merging::EAGER, threads));
+            [1, 3].map(|threads| merged(&entry.cluster, Merging::EAGER, threads));
         let counts = |it: &Exploration| {
             (it.states, it.generated, it.depth, it.coverage.clone(), it.is_merged)
         };
@@ -108,10 +108,14 @@ fn missed_cores<P: Narrate>(mut cluster: Cluster<P>, when: Merging) -> Option<us
     cluster.properties = vec![Property::invariant("notes-its-core", "", notes_its_core::<P>)];
     // The two searches may choose different representatives.
     cluster.environment.symmetry = Symmetry::NONE;
-    let (is_merged, reached) = (merged(&cluster, when, 1).is_merged, CORES.take());
+    let (is_merged, reached) = (merged(&erased(&cluster), when, 1).is_merged, CORES.take());
     is_merged.then(|| {
         supervised(|ticket| {
-            cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
+            erased(&cluster).explore(
+                &Sought::Everything,
+                SearchOptions::with(Reductions::None),
+                ticket,
+            )
         });
         let real = CORES.take();
         assert!(!real.is_empty(), "the search judges on another thread");
@@ -156,11 +160,11 @@ proptest! {
         let at_rest = ["rest-is-at-one", "none-rests-at-two", "all-is-quiet"];
         cluster.properties.retain(|it| reads_quiescence || !at_rest.contains(&it.name));
         let whole = SearchOptions::with(Reductions::None);
-        let full = supervised(|ticket| cluster.explore(&Sought::Everything, whole, ticket));
-        let found = merged(&cluster, Merging::EAGER, 1);
+        let full = supervised(|ticket| erased(&cluster).explore(&Sought::Everything, whole, ticket));
+        let found = merged(&erased(&cluster), Merging::EAGER, 1);
         prop_assert_eq!(lengths(&found), lengths(&full));
         prop_assert_eq!(std::mem::discriminant(&found.end), std::mem::discriminant(&full.end));
-        prop_assert!(are_real(&cluster, &found));
+        prop_assert!(are_real(&erased(&cluster), &found));
         prop_assert_eq!(missed_cores(cluster, Merging::EAGER).unwrap_or_default(), 0);
     }
 }

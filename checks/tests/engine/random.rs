@@ -16,10 +16,8 @@ use rustc_hash::FxBuildHasher;
 
 use super::table::{Table, tables};
 use crate::support::sample::part;
-use crate::support::supervised::{counting, supervised};
-use holdfast_check::explore::{
-    End, Engine, Explorable, Exploration, SearchOptions, Sought, silently,
-};
+use crate::support::supervised::{counting, erased, supervised};
+use holdfast_check::explore::{End, Engine, Exploration, SearchOptions, Sought, silently};
 
 /// Properties with few, many, and conditional dependencies.
 fn properties() -> Vec<Property<Table>> {
@@ -252,14 +250,14 @@ pub(crate) fn naive(cluster: &Cluster<Table>, limit: usize) -> Option<Explored> 
 }
 
 fn by_engine(cluster: &Cluster<Table>) -> Explored {
-    explored(&supervised(|ticket| counting(cluster, 1, ticket)))
+    explored(&supervised(|ticket| counting(&erased(cluster), 1, ticket)))
 }
 
 /// The result of Stateright, which counts the initial state as a step.
 fn by_stateright(cluster: &Cluster<Table>) -> Explored {
     let sought = Sought::Everything;
     let explored = explored(&supervised(|ticket| {
-        cluster.explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
+        erased(cluster).explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
     }));
     Explored { generated: explored.generated - 1, ..explored }
 }
@@ -314,7 +312,7 @@ proptest! {
         let expected = silently(|| naive(&cluster, 3_000));
         prop_assume!(expected.is_some());
         let (sought, options) = (Sought::Everything, SearchOptions::default());
-        let found = explored(&supervised(|ticket| cluster.explore(&sought, options, ticket)));
+        let found = explored(&supervised(|ticket| erased(&cluster).explore(&sought, options, ticket)));
         prop_assert_eq!(Some(found.found), expected.map(|it| it.found));
     }
 }

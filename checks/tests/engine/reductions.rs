@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use holdfast_check::explore::{End, Explorable, Exploration, SearchOptions, Sought};
+use holdfast_check::explore::{End, Exploration, SearchOptions, Sought};
 use holdfast_models::cluster::{
     Cluster, CrashPoints, Narrate, Property, Scenario, Section, Symmetry,
 };
@@ -12,7 +12,7 @@ use holdfast_models::{leaderless, sharded, single_leader};
 
 use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::least;
-use crate::support::supervised::supervised;
+use crate::support::supervised::{erased, supervised};
 
 /// Without reductions, larger scenarios have millions of states.
 const SMALL: usize = 2_000;
@@ -51,7 +51,11 @@ fn compare<P: Narrate>(
             continue;
         }
         let full = supervised(|ticket| {
-            cluster.explore(&Sought::Everything, SearchOptions::default().threads(2), ticket)
+            erased(&cluster).explore(
+                &Sought::Everything,
+                SearchOptions::default().threads(2),
+                ticket,
+            )
         });
         assert!(matches!(full.end, End::Exhausted), "{}: {:?}", scenario.name, full.end);
         for ((property, reduced), full) in

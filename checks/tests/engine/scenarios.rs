@@ -9,11 +9,11 @@ use std::time::Duration;
 use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::least;
 use crate::support::supervised::{supervised, supervised_for};
-use holdfast_check::catalog::Entry;
+use holdfast_check::catalog::AnyScenario;
 use holdfast_check::explore::{End, Engine, Exploration, Reductions, SearchOptions, Sought};
 use holdfast_check::verdict::Kind;
 
-fn explored(entry: &Entry, threads: usize) -> Exploration {
+fn explored(entry: &AnyScenario, threads: usize) -> Exploration {
     supervised(|ticket| {
         entry.cluster.explore(
             &Sought::Everything,
@@ -29,7 +29,7 @@ fn paths(exploration: &Exploration) -> Vec<Option<&[usize]>> {
 }
 
 /// Checks that states, verdicts and traces are the same.
-fn compare(entry: &Entry, found: &Exploration) {
+fn compare(entry: &AnyScenario, found: &Exploration) {
     let sought = Sought::Everything;
     // Stateright needs many minutes for a million states.
     let reference = supervised_for(Duration::from_hours(1), |ticket| {
@@ -69,7 +69,7 @@ fn larger_scenarios_are_explored_as_stateright_explores_them() {
     compare_all(larger.into_iter().map(|(entry, _)| entry).collect());
 }
 
-fn compare_all(scenarios: Vec<&Entry>) {
+fn compare_all(scenarios: Vec<&AnyScenario>) {
     assert!(scenarios.len() > least(30, ONE_IN), "only {} scenarios", scenarios.len());
     let next = AtomicUsize::new(0);
     let cores = thread::available_parallelism().map_or(1, NonZero::get);

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_check::catalog::{Entry, entries, families, find};
+use holdfast_check::catalog::{AnyScenario, entries, families, find};
 use holdfast_check::explore::{
     Cause, End, Exploration, SearchOptions, Sought, Storage, Supervisor,
 };
@@ -18,12 +18,12 @@ const MEMORY: u64 = 8 << 30;
 const LARGE: usize = 20_000;
 const EACH: usize = 6;
 
-fn explored(entry: &Entry, threads: usize, storage: Storage) -> Exploration {
+fn explored(entry: &AnyScenario, threads: usize, storage: Storage) -> Exploration {
     let ticket = Supervisor::new(MEMORY).storing(storage).watch(TIME);
     entry.cluster.explore(&Sought::Everything, SearchOptions::default().threads(threads), &ticket)
 }
 
-fn assert_same(entry: &Entry, found: &Exploration, expected: &Exploration) {
+fn assert_same(entry: &AnyScenario, found: &Exploration, expected: &Exploration) {
     let name = entry.name;
     assert_eq!(format!("{:?}", found.end), format!("{:?}", expected.end), "{name}");
     assert_eq!(found.states, expected.states, "states of {name}");
@@ -72,7 +72,7 @@ fn searches_on_disk_have_the_same_results() {
 fn liveness_of_states_on_disk_is_reported_as_undecided() {
     let families = families();
     let is_about_the_end =
-        |entry: &&Entry| entry.claims.iter().any(|(what, _)| what.kind == Kind::Liveness);
+        |entry: &&AnyScenario| entry.claims.iter().any(|(what, _)| what.kind == Kind::Liveness);
     let entry = entries(&families).find(is_about_the_end).expect("some claim is about the end");
     let found = explored(entry, 1, Storage { room: Some(1), ..Storage::PLAIN });
     assert!(matches!(found.end, End::Truncated(Cause::OnDisk)), "{:?}", found.end);

@@ -3,9 +3,9 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
-use holdfast_check::catalog::{Entry, Family, entries, families};
+use holdfast_check::catalog::{AnyScenario, Family, entries, families};
 use holdfast_check::explore::{
-    Cause, End, Explorable, Exploration, Reductions, SearchOptions, Sought, silently,
+    Cause, End, Exploration, Reductions, SearchOptions, Sought, silently,
 };
 use holdfast_check::verdict::{Kind, Statement};
 use holdfast_models::cluster::{
@@ -21,18 +21,18 @@ use super::random::{self, explored, naive, symmetric_properties};
 use super::table::{Table, tables};
 use crate::support::quick::of_size;
 use crate::support::sample::part;
-use crate::support::supervised::{counting, supervised};
+use crate::support::supervised::{counting, erased, supervised};
 
 /// The number of states from which a full search takes seconds.
 const LARGE: usize = 20_000;
 /// The number of states from which the full search is skipped.
 const TOO_MANY: usize = 12_000_000;
 
-fn reduced(entry: &Entry, threads: usize) -> Exploration {
-    supervised(|ticket| counting(&*entry.cluster, threads, ticket))
+fn reduced(entry: &AnyScenario, threads: usize) -> Exploration {
+    supervised(|ticket| counting(&entry.cluster, threads, ticket))
 }
 
-fn whole(entry: &Entry) -> Exploration {
+fn whole(entry: &AnyScenario) -> Exploration {
     supervised(|ticket| {
         entry.cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
     })
@@ -44,8 +44,8 @@ fn lengths(exploration: &Exploration) -> Vec<Option<usize>> {
 }
 
 /// The scenarios of one tier that declare a symmetry.
-fn declaring(tier: Tier, families: &[Family]) -> Vec<&Entry> {
-    let declares = |entry: &&Entry| {
+fn declaring(tier: Tier, families: &[Family]) -> Vec<&AnyScenario> {
+    let declares = |entry: &&AnyScenario| {
         let is_liveness = |(what, _): &(Statement, _)| what.kind == Kind::Liveness;
         entry.tier == tier
             && entry.environment.symmetry != Symmetry::NONE
@@ -55,7 +55,7 @@ fn declaring(tier: Tier, families: &[Family]) -> Vec<&Entry> {
 }
 
 /// Checks that both searches have the same results, and prints how many states were saved.
-fn compare(entry: &Entry, reduced: &Exploration) {
+fn compare(entry: &AnyScenario, reduced: &Exploration) {
     let whole = whole(entry);
     assert!(matches!(reduced.end, End::Exhausted), "{}: {:?}", entry.name, reduced.end);
     assert!(matches!(whole.end, End::Exhausted), "{}: {:?}", entry.name, whole.end);
@@ -90,7 +90,7 @@ fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
     let families = families();
     let declaring = declaring(Tier::Quick, &families);
     let is_declared =
-        |(entry, _): &(&Entry, _)| declaring.iter().any(|other| other.name == entry.name);
+        |(entry, _): &(&AnyScenario, _)| declaring.iter().any(|other| other.name == entry.name);
     let small = of_size(0..LARGE).filter(is_declared);
     let compared = small.map(|(entry, _)| compare(entry, &reduced(entry, 1))).count();
     assert!(compared > 20, "only {compared} small scenarios declare a symmetry");
@@ -204,7 +204,7 @@ fn a_refused_symmetry_is_a_finding() {
     let mut cluster = cluster("majority-elects");
     cluster.environment.symmetry.replicas = ReplicaSet::first(2);
     let End::Panicked { message, .. } = supervised(|ticket| {
-        cluster.explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
+        erased(&cluster).explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
     })
     .end
     else {
@@ -220,9 +220,10 @@ fn a_property_that_names_a_replica_is_detected() {
     let names_one: Property<SingleLeader> =
         Property::witness("replica-1-is-down", "", |view| view.replica(ReplicaId(1)).is_none());
     cluster.properties = vec![names_one];
-    let End::Panicked { message, trace } =
-        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket))
-            .end
+    let End::Panicked { message, trace } = supervised(|ticket| {
+        erased(&cluster).explore(&Sought::Everything, SearchOptions::default(), ticket)
+    })
+    .end
     else {
         panic!("it was not detected");
     };
@@ -270,7 +271,7 @@ fn clusters(nameless: bool) -> impl Strategy<Value = Cluster<Table>> {
 }
 
 fn by_engine(cluster: &Cluster<Table>) -> Exploration {
-    supervised(|ticket| counting(cluster, 1, ticket))
+    supervised(|ticket| counting(&erased(cluster), 1, ticket))
 }
 
 proptest! {

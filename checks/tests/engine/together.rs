@@ -6,9 +6,9 @@ use proptest::prelude::*;
 
 use super::random::{clusters, of_states_only};
 use crate::support::sample::part;
-use crate::support::supervised::counting;
-use holdfast_check::catalog::{Entry, entries, families, find};
-use holdfast_check::explore::{End, Explorable, Exploration, Supervisor};
+use crate::support::supervised::{counting, erased};
+use holdfast_check::catalog::{AnyScenario, entries, families, find};
+use holdfast_check::explore::{AnyCluster, End, Exploration, Supervisor};
 use holdfast_check::scale_out::Team;
 use holdfast_check::verdict::Kind;
 
@@ -16,7 +16,7 @@ const TIME: Duration = Duration::from_mins(2);
 const MEMORY: u64 = 4 << 30;
 
 /// The result of one process, if it finishes within `time`.
-fn alone(cluster: &dyn Explorable, time: Duration) -> Option<Exploration> {
+fn alone(cluster: &AnyCluster, time: Duration) -> Option<Exploration> {
     let supervisor = Supervisor::new(MEMORY);
     let ticket = supervisor.watch(time);
     let exploration = counting(cluster, 1, &ticket);
@@ -24,7 +24,7 @@ fn alone(cluster: &dyn Explorable, time: Duration) -> Option<Exploration> {
 }
 
 /// Checks that all results are the same, except time and memory.
-fn assert_same(name: &str, cluster: &dyn Explorable, peers: usize, alone: &Exploration) -> usize {
+fn assert_same(name: &str, cluster: &AnyCluster, peers: usize, alone: &Exploration) -> usize {
     let supervisor = Supervisor::new(MEMORY);
     let ticket = supervisor.watch(TIME);
     let explored = cluster.explore_together(&Team::Threads(peers), &ticket);
@@ -53,10 +53,10 @@ proptest! {
 
     #[test]
     fn shared_searches_of_random_protocols_have_the_same_results(cluster in clusters(), peers in 1..4_usize) {
-        let expected = alone(&cluster, Duration::from_millis(20));
+        let expected = alone(&erased(&cluster), Duration::from_millis(20));
         prop_assume!(expected.is_some());
         if let Some(expected) = expected {
-            assert_same("a random protocol", &cluster, peers, &expected);
+            assert_same("a random protocol", &erased(&cluster), peers, &expected);
         }
     }
 }
@@ -75,9 +75,9 @@ fn shared_searches_of_scenarios_have_the_same_results() {
     let families = families();
     for name in SCENARIOS {
         let entry = find(&families, name).expect("the table has it");
-        let expected = alone(&*entry.cluster, TIME).expect("it is small");
+        let expected = alone(&entry.cluster, TIME).expect("it is small");
         for peers in [2, 3] {
-            let lessons = assert_same(name, &*entry.cluster, peers, &expected);
+            let lessons = assert_same(name, &entry.cluster, peers, &expected);
             assert!(lessons > 20, "{name}: only {lessons} lessons were learned");
         }
     }
@@ -87,7 +87,7 @@ fn shared_searches_of_scenarios_have_the_same_results() {
 fn shared_searches_refuse_liveness_properties() {
     let families = families();
     let is_liveness =
-        |entry: &&Entry| entry.claims.iter().any(|(what, _)| what.kind == Kind::Liveness);
+        |entry: &&AnyScenario| entry.claims.iter().any(|(what, _)| what.kind == Kind::Liveness);
     let entry = entries(&families).find(is_liveness).expect("the table has some");
     let supervisor = Supervisor::new(MEMORY);
     let ticket = supervisor.watch(TIME);

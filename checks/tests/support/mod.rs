@@ -2,6 +2,7 @@
 
 pub(crate) mod binary;
 pub(crate) mod browser;
+pub(crate) mod defined;
 pub(crate) mod files;
 pub(crate) mod fragile;
 pub(crate) mod port;

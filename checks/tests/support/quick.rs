@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use holdfast_check::catalog::{Entry, Family, entries, families};
+use holdfast_check::catalog::{AnyScenario, Family, entries, families};
 use holdfast_check::command::Limits;
 use holdfast_check::explore::Exploration;
 use holdfast_check::report::Outcome;
@@ -25,7 +25,7 @@ pub(crate) static OUTCOMES: LazyLock<Vec<Outcome<'static>>> = LazyLock::new(|| {
 /// The scenarios in a range of sizes, each with the result of one thread.
 pub(crate) fn of_size(
     states: std::ops::Range<usize>,
-) -> impl Iterator<Item = (&'static Entry, Exploration)> {
+) -> impl Iterator<Item = (&'static AnyScenario, Exploration)> {
     let fits = move |outcome: &&Outcome<'_>| states.contains(&outcome.judgement.exploration.states);
     OUTCOMES.iter().filter(fits).map(|Outcome { entry, judgement }| {
         let traces = judgement.judged.iter().map(|judged| judged.trace.clone()).collect();

@@ -5,12 +5,18 @@ use std::time::Duration;
 
 use holdfast_check::catalog::{families, find};
 use holdfast_check::explore::{
-    End, Engine, Explorable, Exploration, Reductions, SearchOptions, Sought,
+    AnyCluster, End, Engine, Exploration, Reductions, SearchOptions, Sought,
 };
 use holdfast_check::explore::{Supervisor, Ticket};
+use holdfast_cluster::{Cluster, Narrate};
 
 const MEMORY: u64 = 8 << 30;
 const TIME: Duration = Duration::from_mins(5);
+
+/// `cluster` in the form that searches take.
+pub(crate) fn erased<P: Narrate>(cluster: &Cluster<P>) -> AnyCluster {
+    AnyCluster(cluster.erased())
+}
 
 /// The result of `explore` under a supervisor that lives until it ends.
 pub(crate) fn supervised<T>(explore: impl FnOnce(&Arc<Ticket>) -> T) -> T {
@@ -24,11 +30,7 @@ pub(crate) fn supervised_for<T>(time: Duration, explore: impl FnOnce(&Arc<Ticket
 }
 
 /// A complete search that counts the same states as Stateright. `explore` may leave out losses.
-pub(crate) fn counting(
-    cluster: &dyn Explorable,
-    threads: usize,
-    ticket: &Arc<Ticket>,
-) -> Exploration {
+pub(crate) fn counting(cluster: &AnyCluster, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
     cluster.explore(
         &Sought::Everything,
         SearchOptions::with(Reductions::Symmetry).threads(threads),
@@ -46,7 +48,7 @@ pub(crate) fn assert_agrees_with_stateright(name: &str) {
     });
     assert!(reference.states > 10, "{name}: {}", reference.states);
     for threads in [1, 2] {
-        let found = supervised(|ticket| counting(&*world.cluster, threads, ticket));
+        let found = supervised(|ticket| counting(&world.cluster, threads, ticket));
         assert!(matches!(found.end, End::Exhausted), "{name}: {:?}", found.end);
         assert_eq!((found.states, &found.traces), (reference.states, &reference.traces), "{name}");
     }

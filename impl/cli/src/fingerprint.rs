@@ -6,7 +6,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
 
 /// The folders of a checkout that decide verdicts: the protocols, their invariants, and the search.
-pub(crate) const FOLDERS: [&str; 3] = ["models", "checks/family", "checks/engine"];
+pub(crate) const FOLDERS: [&str; 3] = ["models", "checks/scenarios", "checks/engine"];
 
 /// The fingerprint of the Rust files in the [`FOLDERS`] below `root`, without tests and examples.
 pub(crate) fn fingerprint(root: &Path) -> String {

@@ -4,10 +4,10 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_models::consistency::History;
 use holdfast_models::vocabulary::{
     Key, LogPosition, Only, Operation, Outcome, Refusal, ReplicaId, Timed, Token, Until, Value,
 };
+use holdfast_reference::consistency::History;
 use holdfast_reference::{Consistency, Reference, Verdict};
 
 use super::{Random, Redis};

@@ -8,10 +8,10 @@
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use holdfast_models::consistency::{Guarantee, History};
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, Value};
 use holdfast_node::native::{Client, Failure};
 use holdfast_node::random::Random;
+use holdfast_reference::consistency::{Guarantee, History};
 
 use crate::processes::cluster::Processes;
 use crate::processes::convergent::workload::client_of;

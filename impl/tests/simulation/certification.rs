@@ -3,9 +3,9 @@
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 
-use holdfast_models::consistency::Guarantee;
 use holdfast_models::multi_leader::certification::{Certificate, Certification, SnapshotRule};
 use holdfast_models::single_leader::{Persistence, SingleLeader};
+use holdfast_reference::consistency::Guarantee;
 
 use crate::simulation::judge::{self, Verdict};
 use crate::simulation::plan::Plan;

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use holdfast_models::consistency::OperationId;
 use holdfast_models::vocabulary::{
     ClientId, Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId,
     Terms, Token,
 };
 use holdfast_node::hosted::Coordination;
 use holdfast_node::moment::Moment;
+use holdfast_reference::consistency::OperationId;
 
 use crate::simulation::plan::Asked;
 

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_models::consistency::{Guarantee, History, OperationId, Record};
 use holdfast_models::multi_leader::convergent::{
     Cell, Clock, Convergent, Propagation, RegisterRule, SetRule, TextRule, Ties, Topology,
 };
 use holdfast_models::vocabulary::{Edit, Key, Map, Operation, Outcome, Place, Value};
 use holdfast_node::random::Random;
+use holdfast_reference::consistency::{Guarantee, History, OperationId, Record};
 
 use crate::simulation::judge::{self, Verdict};
 use crate::simulation::plan::{Plan, of_registers};

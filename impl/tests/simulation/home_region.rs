@@ -1,7 +1,7 @@
 //! Simulations of home regions. Each configuration has to keep its guarantees.
 
-use holdfast_models::consistency::Guarantee;
 use holdfast_models::multi_leader::home_region::{HomeRegion, Homing, ReadRule};
+use holdfast_reference::consistency::Guarantee;
 
 use crate::simulation::judge::{self, Verdict};
 use crate::simulation::plan::Plan;

@@ -3,10 +3,10 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
-use holdfast_models::consistency::{Guarantee, History};
 use holdfast_models::vocabulary::{Operation, Outcome, Refusal, ReplicaSet, Value};
 use holdfast_node::config::Timers;
 use holdfast_node::trace::join;
+use holdfast_reference::consistency::{Guarantee, History};
 
 use crate::simulation::cluster::Simulation;
 use crate::simulation::plan::{Plan, TROUBLE};

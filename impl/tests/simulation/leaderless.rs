@@ -1,9 +1,9 @@
 //! Simulations of leaderless replication. Each configuration has to keep its guarantees.
 
-use holdfast_models::consistency::Guarantee;
 use holdfast_models::leaderless::{
     Agreement, AntiEntropy, Fallback, Leaderless, Versions, WriteBack,
 };
+use holdfast_reference::consistency::Guarantee;
 
 use crate::simulation::cluster::Simulation;
 use crate::simulation::judge::{self, Verdict};

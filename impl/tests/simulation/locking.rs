@@ -1,7 +1,7 @@
 //! Simulations of distributed locks. Each configuration has to keep its guarantees.
 
-use holdfast_models::consistency::Guarantee;
 use holdfast_models::multi_leader::locking::{Conflict, LockLife, Locking, ReadRule};
+use holdfast_reference::consistency::Guarantee;
 
 use crate::simulation::judge::{self, Verdict};
 use crate::simulation::plan::Plan;

@@ -49,10 +49,10 @@ mod cluster;
 use std::ops::Range;
 use std::sync::Mutex;
 
-use holdfast_models::consistency::Guarantee;
 use holdfast_models::single_leader::{
     AckRule, Election, Persistence, ReadRule, SingleLeader, Visibility,
 };
+use holdfast_reference::consistency::Guarantee;
 use judge::Verdict;
 use plan::Plan;
 use shrink::shrunk;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use holdfast_models::consistency::Guarantee;
 use holdfast_node::config::Limits;
+use holdfast_reference::consistency::Guarantee;
 
 use crate::simulation::judge::{Verdict, judged, run};
 use crate::simulation::plan::Plan;

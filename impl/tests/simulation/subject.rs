@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use holdfast_models::consistency::{Guarantee, History};
 use holdfast_models::leaderless::{Agreement, AntiEntropy, Leaderless, Register};
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::{Convergent, Propagation, Topology};
@@ -17,6 +16,7 @@ use holdfast_node::config::{Chosen, Family};
 use holdfast_node::hosted::Hosted;
 use holdfast_node::node::restoring::{blank_in_doubt, successor};
 use holdfast_node::random::Random;
+use holdfast_reference::consistency::{Guarantee, History};
 use holdfast_reference::{Consistency, Freshness, Overwrites, Reference};
 
 use crate::simulation::plan::{self, Asked, Plan};

@@ -6,10 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_models::consistency::{Guarantee, History, OperationId, Phase, Record};
 use holdfast_models::leaderless::{Agreement, Leaderless, Replica};
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Value, quorums_meet};
 use holdfast_node::random::Random;
+use holdfast_reference::consistency::{Guarantee, History, OperationId, Phase, Record};
 
 use crate::simulation::plan::{Asked, Plan};
 use crate::simulation::subject::Judged;

@@ -14,6 +14,7 @@
 //! | `clients/` | the requests that are sent | [`Client`] |
 //! | `properties/` | what is checked | [`Property`], [`View`] |
 //! | `scenarios/` | a configuration, an environment and clients, combined into a question | [`Scenario`] |
+//! | `definition/` | all that the checker knows about a protocol, as one value | [`definition::Definition`] |
 //! | `single_replica.rs` | the same model with one replica, whose peers are simulated | [`Alone`] |
 //! | `reductions/` | the states that a search may skip | [`Symmetry`] |
 //! | `traces/` | counterexamples as text and diagrams | [`Story`] |
@@ -23,6 +24,7 @@
 #[doc(hidden)]
 pub mod recovery;
 mod clients;
+pub mod definition;
 pub mod erased;
 mod faults;
 mod inspection;
@@ -31,6 +33,7 @@ mod properties;
 pub mod reductions;
 mod scenarios;
 mod single_replica;
+pub mod source;
 mod stateright_model;
 mod traces;
 
@@ -53,6 +56,7 @@ pub use faults::crash::Crash;
 pub use faults::environment::{CrashPoints, Environment, Links, NetworkKind, Symmetry};
 pub use faults::stability::Stability;
 pub use holdfast_contract::protocol::Kinds;
+pub use holdfast_reference::consistency;
 pub use inspection::describe::{Description, Field, Item};
 pub use inspection::notes::{expect_that, probe};
 pub use model::action::{Action, Stimulus};
@@ -65,6 +69,7 @@ pub use model::peers::{Peers, Scripts};
 pub use model::room::Room;
 pub use model::shared::Shared;
 pub use model::state::{Disk, Place, Process, State};
+pub use model::workload::Workload;
 pub use properties::answers;
 pub use properties::calm;
 pub use properties::calm::invariants;
@@ -139,6 +144,18 @@ impl<P: Protocol> Cluster<P> {
             properties: scenario.verdicts.iter().map(claimed).collect(),
             stop: Arc::default(),
         }
+    }
+
+    /// The cluster in which `protocol` faces `workload`, without properties.
+    #[must_use]
+    pub fn facing(protocol: P, Workload { environment, clients }: Workload) -> Self {
+        Self { protocol, environment, clients, properties: Vec::new(), stop: Arc::default() }
+    }
+
+    /// Its clients and faults.
+    #[must_use]
+    pub const fn workload(&self) -> Workload {
+        Workload { environment: self.environment, clients: self.clients }
     }
 
     /// The ids of all replicas.

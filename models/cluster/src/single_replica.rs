@@ -13,11 +13,10 @@
 use std::fmt;
 use std::sync::Arc;
 
-use crate::erased::Erased;
 use crate::model::peers::{AnyRequests, Isolation, Peers};
 use crate::{
-    Action, Address, Body, Cluster, Crash, Envelope, Environment, FaultBudget, Narrate, Property,
-    Shared, State, Tier,
+    Action, Address, Body, Cluster, Crash, Envelope, Environment, FaultBudget, Property, Shared,
+    State, Tier,
 };
 use holdfast_contract::protocol::{Input, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Operation, ReplicaId};
@@ -43,7 +42,7 @@ pub struct Alone<P: Protocol> {
     pub tier: Tier,
     /// Whether it is too large to exhaust, so that `check` only takes random runs through it.
     pub is_random: bool,
-    peers: Arc<dyn Peers<P>>,
+    pub(crate) peers: Arc<dyn Peers<P>>,
 }
 
 impl<P: Protocol> Alone<P> {
@@ -102,16 +101,6 @@ impl<P: Protocol> Alone<P> {
     #[must_use]
     pub fn undisturbed(self) -> Self {
         self.with_faults(|it| it.with_suspicions(0).with_unclean_crashes(0))
-    }
-}
-
-impl<P: Narrate> Alone<P> {
-    /// `cluster`, which has this world's configuration, with only the replica under test.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn isolating(&self, cluster: Cluster<Erased>) -> Cluster<Erased> {
-        let protocol = cluster.protocol.among(self.me, Arc::clone(&self.peers));
-        Cluster { protocol, ..cluster }
     }
 }
 

@@ -45,6 +45,22 @@ macro_rules! safeguards {
             }
         }
 
+        #[cfg(feature = "model-checking")]
+        impl $crate::settings::Switches for Safeguards {
+            fn all() -> Vec<(String, &'static str)> {
+                let names = Safeguard::ALL.iter().map(|it| format!("{it:?}"));
+                names.zip(Safeguard::ABOUT.iter().copied()).collect()
+            }
+
+            fn off(&self) -> u64 {
+                self.off
+            }
+
+            fn with_off(off: u64) -> Self {
+                Self { off }
+            }
+        }
+
         /// As the list of those that are off.
         impl ::serde::Serialize for Safeguards {
             fn serialize<S: ::serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

@@ -20,6 +20,18 @@ use spelt::NONE;
 pub use spelt::{Spelt, replica};
 pub use table::{Table, Unfit};
 
+/// The safeguards of any protocol, as the model checker sets them. Bit `i` stands for the
+/// safeguard with the index `i`.
+#[cfg(feature = "model-checking")]
+pub trait Switches: 'static {
+    /// The name of each variant, with what it does.
+    fn all() -> Vec<(String, &'static str)>;
+    /// The safeguards that are off.
+    fn off(&self) -> u64;
+    /// The set in which those are off.
+    fn with_off(off: u64) -> Self;
+}
+
 /// A configuration with a table of its settings.
 pub trait Configured: Clone + PartialEq + 'static {
     /// All settings that can be chosen.
@@ -130,19 +142,29 @@ impl<C: 'static> Setting<C> {
     /// The same setting of a part of `D`.
     #[must_use]
     pub fn of<D: 'static>(self, part: fn(&D) -> &C, part_mut: fn(&mut D) -> &mut C) -> Setting<D> {
-        let Self { name, value, about, names, meanings, is_size, is_list, get, set, .. } = self;
-        Setting {
-            name,
-            value,
-            about,
-            names,
-            meanings,
-            is_size,
-            is_list,
-            is_of_part: true,
-            get: Arc::new(move |of: &D| get(part(of))),
-            set: Arc::new(move |of: &mut D, text: &str| set(part_mut(of), text)),
-        }
+        let Self { get, set, .. } = self.clone();
+        let get = Arc::new(move |of: &D| get(part(of)));
+        let set = Arc::new(move |of: &mut D, text: &str| set(part_mut(of), text));
+        Setting { is_of_part: true, ..self.with_access(get, set) }
+    }
+
+    /// The same setting of a type `D` that wraps a `C`.
+    #[must_use]
+    pub fn wrapped<D: 'static>(self, wrap: fn(C) -> D, inner: fn(&D) -> &C) -> Setting<D>
+    where
+        C: Clone,
+    {
+        let Self { get, set, .. } = self.clone();
+        let set = move |of: &mut D, text: &str| {
+            let mut changed = inner(of).clone();
+            set(&mut changed, text).map(|()| *of = wrap(changed))
+        };
+        self.with_access(Arc::new(move |of: &D| get(inner(of))), Arc::new(set))
+    }
+
+    fn with_access<D>(self, get: Arc<Get<D>>, set: Arc<Set<D>>) -> Setting<D> {
+        let Self { name, value, about, names, meanings, is_size, is_list, is_of_part, .. } = self;
+        Setting { name, value, about, names, meanings, is_size, is_list, is_of_part, get, set }
     }
 
     /// The same setting, whose value is a list of some of `names`.

@@ -11,9 +11,9 @@ use crate::{
 };
 use holdfast_cluster::answers::{Consistency, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::judging::{Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Property, expect_that};
-use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{CONVERGENCE, FRESH_READS, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, Terms};

@@ -1,6 +1,6 @@
 //! Extracts from a history the requests that may have had an effect or have returned data.
 
-use holdfast_contract::consistency::{History, OperationId, Phase};
+use crate::consistency::{History, OperationId, Phase};
 use holdfast_contract::vocabulary::{LogPosition, Operation, Outcome, Refusal, ReplicaId};
 
 use crate::model::{Freshness, Reference, Verdict, WrongAnswer};

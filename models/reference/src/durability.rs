@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_contract::consistency::{History, OperationId, Record};
+use crate::consistency::{History, OperationId, Record};
 use holdfast_contract::vocabulary::{
     Edit, Key, Only, Operation, Outcome, Refusal, ReplicaId, Timed, Until, Value,
 };

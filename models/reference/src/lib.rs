@@ -8,7 +8,7 @@
 //! `lossy` what clients may see if updates can be lost or undone.
 //!
 //! ```
-//! use holdfast_contract::consistency::History;
+//! use holdfast_reference::consistency::History;
 //! use holdfast_contract::vocabulary::{Operation, Outcome};
 //! use holdfast_reference::{Consistency, Freshness, Reference, Verdict};
 //!
@@ -24,6 +24,7 @@
 //! ```
 
 mod call;
+pub mod consistency;
 mod convergent;
 mod durability;
 mod lossy;
@@ -37,7 +38,7 @@ mod ttl;
 #[cfg(test)]
 mod tests;
 
-use holdfast_contract::consistency::{History, OperationId};
+use crate::consistency::{History, OperationId};
 use holdfast_contract::vocabulary::ReplicaId;
 
 use durability::Demand;

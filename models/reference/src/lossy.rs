@@ -1,7 +1,7 @@
 //! Specifies what clients may see if updates can be lost or undone: no value is invented, and a
 //! refused request has no effect.
 
-use holdfast_contract::consistency::History;
+use crate::consistency::History;
 use holdfast_contract::vocabulary::{Edit, Key, Operation, Outcome, Timed, Value};
 
 use crate::call::Call;

@@ -1,6 +1,6 @@
 //! The consistency models to which a history can be held, and the result of doing so.
 
-use holdfast_contract::consistency::{OperationId, Phase};
+use crate::consistency::{OperationId, Phase};
 
 /// A consistency model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! Each test pairs an answer that the reference must allow with a similar one that it must reject.
 
-use holdfast_contract::consistency::History;
+use crate::consistency::History;
 use holdfast_contract::vocabulary::{
     Edit, Key, LogPosition, Only, Operation, Outcome, Place, Refusal, ReplicaId, Reserved, Timed,
     Timestamp, Token, Until, Value, deadline_in,

@@ -46,6 +46,7 @@
 //! | `machine/` | the state, the messages and the handlers; `step.rs` dispatches each input to its handler |
 //! | `check/` | the properties to check, the events that scenarios must reach (witnesses), and the wording of traces |
 //! | `scenarios/` | the scenarios, with their expected verdicts |
+//! | `definition.rs` | all of these as one value, which is what the checker gets |
 
 mod config;
 mod machine;
@@ -55,8 +56,8 @@ mod check;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 
-#[cfg(feature = "command-line")]
-pub mod family;
+#[cfg(feature = "model-checking")]
+pub mod definition;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};

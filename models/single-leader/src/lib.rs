@@ -77,10 +77,10 @@
 //! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties to check, the events that scenarios must reach, and the text of counterexamples |
 //! | `promises.rs` | which property is guaranteed under which settings and faults |
-//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
 //! | `proof/` | the configurations that the theorems cover, and the refinement mapping from the handlers' steps to a theorem's actions |
 //! | `single_replica/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
 //! | `scenarios/` | the scenarios, each with its expected results |
+//! | `definition/` | all of these as one value, which is what the checker gets |
 
 mod config;
 mod machine;
@@ -96,8 +96,8 @@ pub mod promises;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 
-#[cfg(feature = "command-line")]
-pub mod family;
+#[cfg(feature = "model-checking")]
+pub mod definition;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, recovering, witnesses};

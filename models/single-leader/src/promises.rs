@@ -9,10 +9,10 @@ use crate::{
     Safeguards, SingleLeader, Truncation,
 };
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{
     Conditions, FaultBudget, NetworkKind, Promise, Property, Session, UNLESS_LIMITED,
 };
-use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, LINEARIZABILITY, PROGRESS,

@@ -48,9 +48,30 @@ fn measure(text: &str, units: &[(&str, u64)]) -> Option<u64> {
     number.parse::<u64>().ok()?.checked_mul(*factor)
 }
 
+/// Formats a duration as in `1.5 s`.
+#[must_use]
+pub fn seconds(time: Duration) -> String {
+    format!("{:.1} s", time.as_secs_f64())
+}
+
+/// Formats a number as in `12,345`.
+#[must_use]
+pub fn thousands(count: usize) -> String {
+    match count {
+        ..1_000 => count.to_string(),
+        _ => format!("{},{:03}", thousands(count / 1_000), count % 1_000),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn thousands_are_separated() {
+        let counts = [0, 999, 1_000, 1_234_567].map(thousands);
+        assert_eq!(counts, ["0", "999", "1,000", "1,234,567"]);
+    }
 
     #[test]
     fn sizes_and_durations_need_a_known_unit() {

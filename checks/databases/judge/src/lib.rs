@@ -41,6 +41,8 @@ pub mod linear;
 mod order;
 mod recording;
 pub mod report;
+#[doc(hidden)]
+pub mod seen;
 pub mod transactions;
 pub mod value;
 mod values;

@@ -1,16 +1,16 @@
-//! Implements [`Explorable`] for a cluster whose protocol type has been erased. The implementation
-//! for clusters that still have their protocol's types forwards to this implementation.
+//! A cluster of any protocol, with all the ways to explore it.
 
 pub(crate) mod audited;
 
+use std::ops::{Deref, Range};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
+use holdfast_cluster::consistency::History;
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::{
     Act, Choice, Cost, FaultBudget, Film, Frame, Room, Symmetry, acts, costs, preparation,
 };
-use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
 use holdfast_search::found::{Found, Sought};
 use holdfast_search::silence::{locating_panics, message, silently};
@@ -20,7 +20,7 @@ use holdfast_search::{search, search_merging, search_together};
 
 use crate::action::{next_state, possible};
 use crate::corpus;
-use crate::explore::{Engine, Explorable, Reductions, SearchOptions, Shrunk};
+use crate::explore::{Engine, Reductions, SearchOptions};
 use crate::found::{End, Exploration};
 use crate::model::{Action, Cluster, Property, State};
 use crate::parts::Parts;
@@ -30,21 +30,29 @@ use crate::stateright::{search_breadth_first, shorten, visit_depth_first};
 use crate::trace::{Trace, follow, retraced};
 use crate::traffic::record;
 use crate::walk::{Walked, Walking, Walks};
-use audited::Audited;
+
+/// The number of steps and property results that the walks of one call may cache.
+const MOST_REMEMBERED: usize = 100_000;
 
 /// A cluster whose protocol type has been erased, so that the searches are compiled once for all
 /// protocols.
+///
+/// Methods identify a property by its index in the cluster. A *path* is a list of indices: 0 for
+/// the initial state, and then the position of each step among the enabled actions. A *witness* is
+/// an example that a desired state is reachable. The [`Ticket`] stops a search at its time or
+/// memory limit.
 #[derive(Clone, Debug)]
 pub struct AnyCluster(pub Cluster);
 
-impl AnyCluster {
-    /// Converts the cluster into an [`Explorable`]. For a black box, each search is followed by an
-    /// audit of its state digest.
-    #[must_use]
-    pub fn shared(self) -> Arc<dyn Explorable> {
-        if self.0.protocol.is_black_box() { Arc::new(Audited(self)) } else { Arc::new(self) }
-    }
+impl Deref for AnyCluster {
+    type Target = Cluster;
 
+    fn deref(&self) -> &Cluster {
+        &self.0
+    }
+}
+
+impl AnyCluster {
     // These wrappers are not generic, so they are compiled once in this optimised package instead
     // of in each caller.
 
@@ -132,16 +140,22 @@ impl AnyCluster {
     }
 }
 
-impl dyn Explorable + '_ {
-    /// The cluster itself, for the searches that [`Explorable`] has no method for.
+impl AnyCluster {
+    /// Explores until the goal `sought` is met, no state is left, or the ticket is stopped.
     #[must_use]
-    pub fn any(&self) -> Option<&AnyCluster> {
-        self.erased()?.downcast_ref()
+    pub fn explore(
+        &self,
+        sought: &Sought,
+        options: SearchOptions<'_>,
+        ticket: &Arc<Ticket>,
+    ) -> Exploration {
+        if self.protocol.is_black_box() {
+            return audited::explored(self, options, ticket, |it| self.search(sought, it, ticket));
+        }
+        self.search(sought, options, ticket)
     }
-}
 
-impl Explorable for AnyCluster {
-    fn explore(
+    fn search(
         &self,
         sought: &Sought,
         options: SearchOptions<'_>,
@@ -171,11 +185,21 @@ impl Explorable for AnyCluster {
         })
     }
 
-    fn explore_together(
+    /// Explores together with the other processes of `team`. The results are the same as those of
+    /// one process. Also returns this process's share.
+    ///
+    /// # Errors
+    /// If there are liveness properties, which need a single process, or if the processes do not
+    /// match. A missing or lost process only truncates the search.
+    pub fn explore_together(
         &self,
         team: &Team<'_>,
         ticket: &Arc<Ticket>,
     ) -> Result<(Exploration, Share), Failure> {
+        if self.protocol.is_black_box() {
+            let said = "a black box is audited in one process only: leave out --hosts";
+            return Err(Failure::Usage(said.to_owned()));
+        }
         if let Some(property) = self.0.properties.iter().find(|property| property.is_liveness()) {
             return Err(Failure::Usage(format!(
                 "{} is about what comes true in the end, which is judged in one process only: leave \
@@ -203,78 +227,132 @@ impl Explorable for AnyCluster {
         Ok((exploration, together?))
     }
 
-    fn walking(&self, most_remembered: usize) -> Walking<'_> {
-        Walks::walking(self.0.clone(), most_remembered)
+    /// Returns a function that works like [`Self::walk`], but may cache up to `most_remembered`
+    /// results between calls.
+    #[must_use]
+    pub fn walking(&self, most_remembered: usize) -> Walking<'_> {
+        let mut walking = Walks::walking(self.0.clone(), most_remembered);
+        Box::new(move |seeds, longest, sought, ticket| {
+            audited::walked(self, walking(seeds, longest, sought, ticket))
+        })
     }
 
-    fn walk_guided(&self, steps: u64, ticket: &Arc<Ticket>) -> Walked {
+    /// Takes a random walk of up to `longest` steps for each seed, until each of the properties
+    /// `sought` was violated, or the ticket is stopped.
+    #[must_use]
+    pub fn walk(
+        &self,
+        seeds: Range<u64>,
+        longest: usize,
+        sought: &[usize],
+        ticket: &Arc<Ticket>,
+    ) -> Walked {
+        self.walking(MOST_REMEMBERED)(seeds, longest, sought, ticket)
+    }
+
+    /// Tries approximately `steps` steps in seeded random runs, each of which continues from a
+    /// state with new behaviour. Stops at the first panic or violation.
+    #[must_use]
+    pub fn walk_guided(&self, steps: u64, ticket: &Arc<Ticket>) -> Walked {
+        if self.protocol.is_black_box() {
+            return Walked::default();
+        }
         silently(|| corpus::explore(&self.0, steps, ticket))
     }
 
-    fn erased(&self) -> Option<&dyn std::any::Any> {
-        Some(self)
-    }
-
-    fn columns(&self) -> usize {
+    /// The length of the row of ids that encodes one state.
+    #[must_use]
+    pub fn columns(&self) -> usize {
         self.0.replicas().count() + 2
     }
 
-    fn retrace(&self, path: &[usize], property: usize) -> Option<Trace> {
+    /// Retraces a path. `None` if the cluster has no such path, or it does not end with the
+    /// violation or witness of `property`. For a liveness property, only the absence of the good
+    /// state at the end is checked.
+    #[must_use]
+    pub fn retrace(&self, path: &[usize], property: usize) -> Option<Trace> {
         unless_it_panics(|| retraced(&self.0, path, property))
     }
 
-    fn shrunk(&self, path: &[usize]) -> Option<Shrunk> {
-        shrunk(&self.0, path).map(with_its_bounds)
+    /// Returns the cluster without the requests and faults that `path` does not use, or `None` if
+    /// the path is invalid.
+    #[must_use]
+    pub fn shrunk(&self, path: &[usize]) -> Option<Self> {
+        shrunk(&self.0, path).map(Self)
     }
 
-    fn smaller(&self) -> Option<Shrunk> {
-        smaller(&self.0).map(with_its_bounds)
+    /// Returns the cluster with one fault or request fewer, or `None` if none can be removed. Its
+    /// runs are also runs of this cluster.
+    #[must_use]
+    pub fn smaller(&self) -> Option<Self> {
+        smaller(&self.0).filter(|_| !self.protocol.is_black_box()).map(Self)
     }
 
-    fn with_faults(&self, faults: FaultBudget) -> Option<Arc<dyn Explorable>> {
+    /// Returns the cluster with the fault budget `faults`.
+    #[must_use]
+    pub fn with_faults(&self, faults: FaultBudget) -> Self {
         let mut cluster = self.clone();
         cluster.0.environment.faults = faults;
-        Some(cluster.shared())
+        cluster
     }
 
-    fn coming_to_rest(&self) -> Option<Arc<dyn Explorable>> {
+    /// Returns the cluster with a single property: a quiescent state always stays reachable.
+    #[must_use]
+    pub fn coming_to_rest(&self) -> Self {
         let rests = Property::recoverable("can-rest", "The cluster can come to rest.", |view| {
             view.is_quiescent()
         });
-        Some(Self(Cluster { properties: vec![rests], ..self.0.clone() }).shared())
+        Self(Cluster { properties: vec![rests], ..self.0.clone() })
     }
 
-    fn replayed(&self, smaller: &Shrunk, path: &[usize], property: Option<usize>) -> Option<Trace> {
-        let smaller = Cluster {
-            environment: smaller.environment,
-            clients: smaller.clients,
-            ..self.0.clone()
-        };
+    /// Takes the steps of `path`, which is a path of the cluster `smaller`, in this cluster. `None`
+    /// unless they violate `property` here too, or end in a panic if there is no `property`.
+    #[must_use]
+    pub fn replayed(
+        &self,
+        smaller: &Self,
+        path: &[usize],
+        property: Option<usize>,
+    ) -> Option<Trace> {
         unless_it_panics(|| {
-            let steps = follow(&smaller, path)?.into_iter().filter_map(|(_, action)| action);
+            let steps = follow(smaller, path)?.into_iter().filter_map(|(_, action)| action);
             shortened(&self.0, steps.collect(), property)
         })
     }
 
-    fn acts(&self, path: &[usize]) -> Option<Vec<Act>> {
+    /// The steps of a path, for a run of real processes. `None` if the cluster has no such path.
+    #[must_use]
+    pub fn acts(&self, path: &[usize]) -> Option<Vec<Act>> {
         follow(&self.0, path).map(|path| acts(&path))
     }
 
-    fn judge_history(&self, history: &History) -> Vec<Option<bool>> {
+    /// Checks a recorded history against each property: see
+    /// [`judge_history`](holdfast_cluster::Cluster::judge_history). A property that panics gives
+    /// `None`.
+    #[must_use]
+    pub fn judge_history(&self, history: &History) -> Vec<Option<bool>> {
         let judge = AssertUnwindSafe(|| self.0.judge_history(history));
         silently(|| catch_unwind(judge)).unwrap_or_else(|_| vec![None; self.0.properties.len()])
     }
 
-    fn film(&self, path: &[usize]) -> Option<Film> {
+    /// A path with its states as data. `None` if the cluster has no such path, or a property panics
+    /// on it.
+    #[must_use]
+    pub fn film(&self, path: &[usize]) -> Option<Film> {
         unless_it_panics(|| Some(Film::of(&self.0, &follow(&self.0, path)?)))
     }
 
-    fn frame(&self, path: &[usize]) -> Option<Frame> {
+    /// The last frame of [`Self::film`].
+    #[must_use]
+    pub fn frame(&self, path: &[usize]) -> Option<Frame> {
         let prepared = preparation(self.0.clients).len();
         unless_it_panics(|| Some(Frame::after(&self.0, &follow(&self.0, path)?, prepared)))
     }
 
-    fn choices(&self, path: &[usize]) -> Option<Vec<Choice>> {
+    /// The steps that are possible after a path, by their indices. `None` if the cluster has no
+    /// such path.
+    #[must_use]
+    pub fn choices(&self, path: &[usize]) -> Option<Vec<Choice>> {
         unless_it_panics(|| {
             let (state, _) = follow(&self.0, path)?.pop()?;
             let choice = |action| {
@@ -284,23 +362,41 @@ impl Explorable for AnyCluster {
         })
     }
 
-    fn costs(&self) -> Vec<Cost> {
+    /// What an update and a read cost while nothing fails: see [`costs`].
+    /// Empty if it is not known.
+    #[must_use]
+    pub fn costs(&self) -> Vec<Cost> {
         unless_it_panics(|| Some(costs(&self.0))).unwrap_or_default()
     }
 
-    fn concern(&self, property: usize, path: Option<&[usize]>) -> Concern {
+    /// Classifies the violation of `property` at the end of `path`. Without a path, returns the
+    /// most serious class that is possible.
+    #[must_use]
+    pub fn concern(&self, property: usize, path: Option<&[usize]>) -> Concern {
         let followed = || follow(&self.0, path?).map(Vec::into_boxed_slice);
         unless_it_panics(|| Some(self.0.concern(property, followed))).unwrap_or(Concern::Guarantee)
     }
 
-    fn diagnosis(&self, property: Option<usize>, path: &[usize]) -> Diagnosis {
+    /// The diagnosis of the violation of `property` at the end of `path`, or of the panic there if
+    /// `property` is `None`.
+    #[must_use]
+    pub fn diagnosis(&self, property: Option<usize>, path: &[usize]) -> Diagnosis {
         let diagnose = || Some(self.0.diagnosis(property, &follow(&self.0, path)?));
         let (diagnosis, panic) = locating_panics(|| unless_it_panics(diagnose));
-        Diagnosis { panic, ..diagnosis.unwrap_or_default() }
+        let diagnosis = Diagnosis { panic, ..diagnosis.unwrap_or_default() };
+        if !self.protocol.is_black_box() {
+            return diagnosis;
+        }
+        // The state of a black box is a number in a table, so a report of its step would say
+        // nothing.
+        Diagnosis { objection: diagnosis.objection, panic: diagnosis.panic, ..Diagnosis::default() }
     }
 
-    fn relaxed(&self, kept: &[usize]) -> Option<Arc<dyn Explorable>> {
-        Some(Self(self.0.relaxed(kept)).shared())
+    /// Returns the cluster with only the properties `kept`. That cluster skips postconditions, and
+    /// drops no message as obsolete.
+    #[must_use]
+    pub fn relaxed(&self, kept: &[usize]) -> Option<Self> {
+        (!self.protocol.is_black_box()).then(|| Self(self.0.relaxed(kept)))
     }
 }
 
@@ -323,11 +419,6 @@ fn search_again(
         }
     }
     (Found { exhausted: false, ..first }, false, reduced)
-}
-
-fn with_its_bounds(cluster: Cluster) -> Shrunk {
-    let (environment, clients) = (cluster.environment, cluster.clients);
-    Shrunk { environment, clients, cluster: AnyCluster(cluster).shared() }
 }
 
 fn unless_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {

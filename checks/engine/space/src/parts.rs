@@ -13,9 +13,9 @@ use std::hash::{Hash, Hasher};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 
+use holdfast_cluster::consistency::History;
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Address, Environment, FaultBudget, Judge, Kind, Shared};
-use holdfast_contract::consistency::History;
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::space::{Property, PropertyKind};
 use holdfast_search::tables::{FrontStep, Node, Tables};

@@ -7,10 +7,10 @@ use std::fmt::{self, Debug};
 use std::ops::Deref;
 use std::sync::{Mutex, PoisonError};
 
+use holdfast_check::own::Own;
 use holdfast_cluster::{Narrate, Section, variant};
 use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Timestamp};
-use holdfast_family::own::Own;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Command, Id, Out};
 

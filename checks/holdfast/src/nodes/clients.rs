@@ -9,11 +9,11 @@ use std::path::Path;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use holdfast_check::calls::Call;
+use holdfast_check::own::Own;
+use holdfast_cluster::consistency::History;
 use holdfast_cluster::{At, Client, Cluster, Heard, Scenario, Step, Verdict};
-use holdfast_contract::consistency::History;
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Value};
-use holdfast_family::calls::Call;
-use holdfast_family::own::Own;
 
 use super::commands::words;
 

@@ -1,8 +1,8 @@
 //! Translates the requests of a scenario's clients into Redis commands.
 
+use holdfast_check::own::Own;
 use holdfast_cluster::{At, Step};
 use holdfast_contract::vocabulary::Operation;
-use holdfast_family::own::Own;
 
 /// The maximum number of examples.
 const MOST: usize = 4;

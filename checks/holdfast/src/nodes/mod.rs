@@ -10,12 +10,12 @@ use std::process::ExitCode;
 
 use clap::{ArgMatches, Command};
 use holdfast_check::main_beside;
+use holdfast_check::own::{Own, policies};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
-use holdfast_family::catalog::Family;
-use holdfast_family::own::{Own, policies};
 use holdfast_node::cli::node::own::{Clients, OwnNode, run};
 use holdfast_node::config::{Chosen, Policies, WrongPolicy};
+use holdfast_scenarios::catalog::Family;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -48,7 +48,7 @@ impl<P> Sendable for P where
 /// Without the feature `nodes`, messages, timers and durable states need not be serializable.
 #[must_use]
 pub fn main<P: Sendable>() -> ExitCode {
-    main_beside(|| vec![Family::of::<P>()], command::<P>)
+    main_beside(|| vec![Family::of(holdfast_check::own::definition::<P>())], command::<P>)
 }
 
 fn command<P: Sendable>(program: &'static str, words: &[OsString]) -> ExitCode {

@@ -9,12 +9,12 @@ use std::ops::Deref;
 use std::panic::resume_unwind;
 use std::sync::Arc;
 
+use holdfast_check::own::Own;
 use holdfast_cluster::{
     Ask, Environment, FaultBudget, Narrate, NetworkKind, Property, Section, interned,
 };
 use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
-use holdfast_family::own::Own;
 use serde::{Deserialize, Serialize};
 
 use super::audit::audit;

@@ -6,14 +6,14 @@ use std::io::{Write, stderr};
 use std::time::Duration;
 
 use holdfast_check::describe::{faults, network};
+use holdfast_check::explore::on_threads;
 use holdfast_check::report::{marked, steps_to};
 use holdfast_cluster::Narrate;
-use holdfast_family::catalog::Entry;
-use holdfast_family::explore::{End, Explorable, SearchOptions, Sought, Supervisor, Trace};
-use holdfast_family::generated::random::Options;
-use holdfast_family::runs::RandomRuns;
-use holdfast_family::schedule::on_threads;
-use holdfast_family::units::thousands;
+use holdfast_scenarios::catalog::AnyScenario;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::explore::{End, SearchOptions, Sought, Supervisor, Trace};
+use holdfast_scenarios::generated::random::Options;
+use holdfast_text::thousands;
 
 use super::black_box::Checked;
 use super::workload::Workload;
@@ -158,8 +158,8 @@ impl Searches {
     /// the caller must audit the digest.
     fn exhaust<P: Checked>(&mut self, workload: &Workload) -> Result<Option<usize>, String> {
         let (entry, ticket) = (workload.entry::<P>(), self.supervisor.watch(Duration::MAX));
-        let Some(cluster) = entry.cluster.any() else { return Ok(None) };
-        if entry.problem.is_some() {
+        let cluster = &entry.cluster;
+        if entry.problem().is_some() {
             // Any other problem says that the search would have no end.
             return cluster
                 .problem_at_start()
@@ -191,7 +191,7 @@ impl Searches {
 }
 
 /// The report on a violation of the `promise` with this index, or else on a panic.
-fn report(entry: &Entry, promise: Option<usize>, trace: &Trace, origin: &str) -> String {
+fn report(entry: &AnyScenario, promise: Option<usize>, trace: &Trace, origin: &str) -> String {
     let (what, finding, address) = match promise.map(|it| entry.claims[it].0) {
         Some(it) => (
             format!("{} is violated", it.name),

@@ -11,8 +11,8 @@ use holdfast_cluster::{
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaSet;
-use holdfast_family::catalog::Entry;
-use holdfast_family::explore::Random;
+use holdfast_scenarios::catalog::AnyScenario;
+use holdfast_scenarios::explore::Random;
 
 use super::black_box::{BlackBox, Checked};
 
@@ -120,8 +120,12 @@ impl Workload {
     }
 
     /// The catalogue entry of this scenario, which claims that every guarantee holds.
-    pub(super) fn entry<P: Checked>(&self) -> Entry {
-        Entry::of("Sweep", &self.scenario::<P>())
+    pub(super) fn entry<P: Checked>(&self) -> AnyScenario {
+        AnyScenario::of(
+            holdfast_check::own::definition::<BlackBox<P>>(),
+            "Sweep",
+            &self.scenario::<P>().erased(),
+        )
     }
 
     /// Builds the scenario. Its parts must be `'static`, so a few hundred bytes are leaked for each

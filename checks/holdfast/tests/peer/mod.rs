@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use holdfast::actor::Actors;
 use holdfast::prelude::*;
+use holdfast_check::own::definition;
 use holdfast_cluster::{Verdict, interned};
-use holdfast_family::catalog::Entry;
-use holdfast_family::explore::{Reductions, SearchOptions, Sought, Supervisor};
-use holdfast_family::verdict::Judgement;
+use holdfast_scenarios::catalog::AnyScenario;
+use holdfast_scenarios::explore::{Reductions, SearchOptions, Sought, Supervisor};
+use holdfast_scenarios::verdict::Judgement;
 use stateright::Expectation;
 use stateright::actor::register::{RegisterActor, RegisterMsg};
 use stateright::actor::{Actor, ActorModel, Command, Id, Network, Out};
@@ -79,7 +80,8 @@ pub(crate) fn explored(clients: u8, claim: (Property<Actors<Setup>>, Verdict)) -
         protocol: Actors::new(Setup { saves: true }),
         ..Actors::<Setup>::sections()[0].scenarios[0]
     };
-    let (entry, supervisor) = (Entry::of("", &scenario), Supervisor::new(8 << 30));
+    let entry = AnyScenario::of(definition::<Actors<Setup>>(), "", &scenario.erased());
+    let supervisor = Supervisor::new(8 << 30);
     let ticket = supervisor.watch(Duration::from_mins(10));
     entry.judgement(entry.cluster.explore(
         &Sought::Everything,

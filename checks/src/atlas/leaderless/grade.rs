@@ -2,7 +2,7 @@
 //! guarantee for reads, and whether acknowledged writes are kept.
 
 use crate::atlas::multi_leader::Mark;
-use holdfast_ask::Decision;
+use holdfast_scenarios::decision::Decision;
 
 /// The guarantees of reads, from weak to strong.
 pub(super) const ABOUT_READS: [&str; 3] = ["safe", "regular", "linearizable"];

@@ -9,7 +9,7 @@ use super::{Cell, Grade, Reads};
 use crate::atlas::graded;
 use crate::catalog::{Family, family};
 use crate::error::Failure;
-use crate::schedule::Resources;
+use crate::explore::Resources;
 
 /// The family of the cells.
 const FAMILY: &str = "leaderless";

@@ -8,7 +8,7 @@ use holdfast_models::cluster::Verdict;
 use serde::{Deserialize, Serialize};
 
 use crate::verdict::Finding;
-use holdfast_ask::Decision;
+use holdfast_scenarios::decision::Decision;
 
 /// The verdicts on a line's properties, by their names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,7 +7,7 @@ use super::{Marks, Row};
 use crate::atlas::graded;
 use crate::catalog::{Family, family};
 use crate::error::Failure;
-use crate::schedule::Resources;
+use crate::explore::Resources;
 
 /// The verdicts of `rows`, with the time limit `time` for each.
 ///

@@ -8,7 +8,7 @@ use holdfast_cluster_file::{ConfigError, Source};
 
 use crate::catalog::{Family, families, family};
 use crate::error::Failure;
-use crate::suggest::unknown;
+use holdfast_text::unknown;
 
 /// The command line `words` with `--cluster FILE` after `ask` replaced by the family and its flags.
 /// Flags that follow take the place of the file's.
@@ -89,7 +89,7 @@ fn settings_with(
         let text = Source::load(path)?;
         let source = Source::new(path, &text);
         for family in families {
-            if let Some(settings) = family.in_cluster_file(&source, instead)? {
+            if let Some(settings) = crate::cluster_file::settings(family, &source, instead)? {
                 let settings = settings.into_iter().map(|one| (one.flag.to_owned(), one.value));
                 return Ok((family.name, settings.collect()));
             }

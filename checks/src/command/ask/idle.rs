@@ -5,14 +5,15 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use holdfast_cluster::Environment;
+use holdfast_cluster::Workload;
 use holdfast_cluster::designs::READ_BACK;
 
-use crate::ask::Workload;
-use crate::catalog::{Configuration, Entry, Family, program};
+use crate::ask::Attempt;
+use crate::catalog::Setting;
+use crate::catalog::{AnyScenario, Configuration, Family, program};
 use crate::explore::{End, Exploration, SearchOptions, Sought, Supervisor};
-use crate::family::Setting;
-use holdfast_ask::Decision;
-use holdfast_ask::ways::violated;
+use holdfast_scenarios::decision::Decision;
+use holdfast_scenarios::decision::ways::violated;
 
 /// Time limit of the comparison for one setting.
 const TIME: Duration = Duration::from_millis(500);
@@ -59,8 +60,9 @@ pub(super) fn clock_faults(configuration: &Configuration) -> Vec<Setting> {
     let is_of_clocks =
         |it: &&Setting| ["clock-skew", "clock-jumps"].contains(&it.flag) && it.value != "0";
     let run = |ahead: u64| {
-        let cluster = configuration.surrounded(Environment::CALM.at_most_once(), READ_BACK);
-        let (cluster, mut start) = cluster.any().and_then(|it| Some((it, it.prepared_state()?)))?;
+        let cluster = configuration
+            .facing(Workload { environment: Environment::CALM.at_most_once(), clients: READ_BACK });
+        let mut start = cluster.prepared_state()?;
         (1..).zip(&mut start.places).for_each(|(id, it)| it.clock = it.clock.plus(id * ahead));
         let states = std::iter::successors(Some(start), |state| {
             cluster.possible(state).iter().find_map(|it| cluster.next_state(state, it))
@@ -74,11 +76,11 @@ pub(super) fn clock_faults(configuration: &Configuration) -> Vec<Setting> {
 /// The scenario with `setting` that is most like `configuration` and violates something.
 fn elsewhere(family: &Family, configuration: &Configuration, setting: &Setting) -> Option<String> {
     let chosen = configuration.settings();
-    let differences = |entry: &Entry| -> Vec<_> {
-        entry.settings.iter().filter(|setting| !chosen.contains(setting)).cloned().collect()
+    let differences = |entry: &AnyScenario| -> Vec<_> {
+        entry.settings().iter().filter(|setting| !chosen.contains(setting)).cloned().collect()
     };
-    let violates = |entry: &&Entry| violated(entry).next().is_some();
-    let scenarios = family.entries().filter(|entry| entry.settings.contains(setting));
+    let violates = |entry: &&AnyScenario| violated(entry).next().is_some();
+    let scenarios = family.entries().filter(|entry| entry.settings().contains(setting));
     let nearest = scenarios.filter(violates).min_by_key(|entry| differences(entry).len())?;
     let with: Vec<_> = differences(nearest).iter().flat_map(Setting::words).collect();
     let with = if with.is_empty() { String::new() } else { format!(" with {}", with.join(" ")) };
@@ -105,7 +107,7 @@ fn idle_faults(configuration: &Configuration, decision: &Decision, memory: u64) 
 
 /// Whether a change `differs` in any of the worlds that were searched to their end, the smallest
 /// first. Each comparison is given the time that is left.
-fn in_any_world(decision: &Decision, differs: &dyn Fn(&Workload, Duration) -> bool) -> bool {
+fn in_any_world(decision: &Decision, differs: &dyn Fn(&Attempt, Duration) -> bool) -> bool {
     let mut worlds: Vec<_> = decision.found().collect();
     worlds.retain(|(_, judgement)| matches!(judgement.exploration.end, End::Exhausted));
     worlds.sort_by_key(|(_, judgement)| judgement.exploration.states);
@@ -147,7 +149,7 @@ fn alternatives(
     configuration: &Configuration,
     setting: &Setting,
 ) -> Vec<Configuration> {
-    let known = family.entries().flat_map(|entry| &entry.settings);
+    let known = family.entries().flat_map(|entry| entry.settings());
     let values = known.filter(|known| known.flag == setting.flag).map(|known| &known.value);
     let values: BTreeSet<_> = values.filter(|value| **value != setting.value).collect();
     // A removed safeguard is compared with the intact protocol, not with another removed safeguard.
@@ -165,12 +167,12 @@ fn alternatives(
 /// of `workload`.
 fn reached(
     configuration: &Configuration,
-    workload: &Workload,
+    workload: &Attempt,
     environment: Environment,
     supervisor: &Supervisor,
     time: Duration,
 ) -> (usize, Option<usize>) {
-    let cluster = configuration.surrounded(environment, workload.clients);
+    let cluster = configuration.facing(Workload { environment, clients: workload.clients });
     let ticket = supervisor.watch(time);
     let Exploration { states, generated, .. } =
         cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);

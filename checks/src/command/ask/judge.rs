@@ -7,27 +7,27 @@ use std::io::Write;
 use std::time::Duration;
 
 use clap::{Arg, ArgMatches, Args, Command};
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{
     Conditions, Crash, Environment, FaultBudget, Session, Stage, Subject, Verdict, preparation,
 };
-use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::limits::DURABILITY;
 
 use super::Limits;
 use super::question::{Question, is_yes};
-use crate::ask::{Workload, is_within, modifies};
-use crate::catalog::{Configuration, Entry, Family, family, select};
+use crate::ask::{Attempt, is_within, modifies};
+use crate::catalog::Setting;
+use crate::catalog::{AnyScenario, Configuration, Family, family, select};
 use crate::error::Failure;
+use crate::explore::Resources;
 use crate::explore::{SearchOptions, Sought, Supervisor, interrupt};
-use crate::family::Setting;
 use crate::report::{Tone, styled};
-use crate::schedule::Resources;
-use crate::spelling::listed;
-use crate::units::seconds;
 use crate::verdict::{Kind, Status};
-use holdfast_ask::Decision;
-use holdfast_ask::ways::violated;
-use holdfast_family::invariants::{INVARIANTS, Invariant};
+use holdfast_contract::settings::Spelt;
+use holdfast_scenarios::decision::Decision;
+use holdfast_scenarios::decision::ways::violated;
+use holdfast_scenarios::invariants::{INVARIANTS, Invariant};
+use holdfast_text::seconds;
 
 /// The name of its subcommand.
 pub(super) const NAME: &str = "table";
@@ -133,7 +133,7 @@ pub(super) fn execute(
 /// If its settings are invalid.
 pub fn judge(
     families: &[Family],
-    entry: &Entry,
+    entry: &AnyScenario,
     without_itself: bool,
     time: Duration,
     resources: &Resources,
@@ -172,12 +172,10 @@ pub fn judge(
         reads_first && (is_guarantee || name == DURABILITY)
     };
     let outcome = |(name, is_violated)| {
-        let is_part = |world: &Workload| {
+        let is_part = |world: &Attempt| {
             // Requests that a world lacks may be those that mend the end: reads repair replicas.
             let ends_alike = !is_about_the_end(entry, name) || world.clients == entry.clients;
-            let (world, whole) =
-                ((&world.environment, world.clients), (&entry.environment, entry.clients));
-            ends_alike && is_within(world, whole)
+            ends_alike && is_within(world.workload(), entry.workload())
         };
         let outcome = match (is_violated, decision.violated_in(name)) {
             (true, Some(_)) => Outcome::Found,
@@ -207,7 +205,7 @@ pub fn judge(
 /// Adds the faults of the preparation, which the operator also knows of.
 fn with_preparation(
     mut configuration: Configuration,
-    entry: &Entry,
+    entry: &AnyScenario,
     conditions: &Conditions,
 ) -> Result<Configuration, Failure> {
     let (said, stages) = (entry.environment.faults, preparation(entry.clients));
@@ -226,11 +224,15 @@ fn with_preparation(
 }
 
 /// The invariants that `entry` does not claim, but violates together with one of their lemmas.
-fn violated_invariants(entry: &Entry, time: Duration, resources: &Resources) -> Vec<&'static str> {
+fn violated_invariants(
+    entry: &AnyScenario,
+    time: Duration,
+    resources: &Resources,
+) -> Vec<&'static str> {
     let is_violated = |invariant: &&Invariant| {
         let mut lemmas = violated(entry).map(|(at, _)| entry.claims[at].0.name);
         lemmas.any(|name| invariant.lemmas(entry.family).any(|it| it == name))
-            && entry.case().with_invariant(invariant.name, false).is_some_and(|case| {
+            && entry.with_invariant(invariant.name, false).is_some_and(|case| {
                 let supervisor = Supervisor::new(resources.memory);
                 case.cluster
                     .explore(
@@ -247,7 +249,7 @@ fn violated_invariants(entry: &Entry, time: Duration, resources: &Resources) -> 
 
 /// Whether the faults of `entry` end, so that its liveness verdicts are comparable: links heal, and
 /// lost messages are resent. True for all other properties.
-fn is_over(entry: &Entry, name: &str) -> bool {
+fn is_over(entry: &AnyScenario, name: &str) -> bool {
     let Environment { faults, cut, .. } = entry.environment;
     let FaultBudget { repeats, retries, losses, .. } = faults;
     let for_ever = FaultBudget::UNLIMITED;
@@ -258,15 +260,13 @@ fn is_over(entry: &Entry, name: &str) -> bool {
 }
 
 /// Whether a property speaks of what remains once nothing more happens.
-fn is_about_the_end(entry: &Entry, name: &str) -> bool {
-    let mut properties = entry.claims.iter().zip(&entry.subjects);
-    properties.any(|((statement, _), subject)| {
-        statement.name == name && matches!(subject, Subject::Rest | Subject::Progress)
-    })
+fn is_about_the_end(entry: &AnyScenario, name: &str) -> bool {
+    let mut named = entry.properties.iter().filter(|it| it.name == name);
+    named.any(|it| matches!(it.subject(), Subject::Rest | Subject::Progress))
 }
 
 /// The settings of `entry`, and the faults that its operator knows.
-pub(super) fn flags_of(entry: &Entry) -> Vec<Setting> {
+pub(super) fn flags_of(entry: &AnyScenario) -> Vec<Setting> {
     let Environment { faults, clock_skew, jump_ticks, unnoticed, down, .. } = entry.environment;
     let known = [
         ("amnesias", u64::from(faults.amnesias)),
@@ -289,19 +289,22 @@ pub(super) fn flags_of(entry: &Entry) -> Vec<Setting> {
         said.push(("unnoticed", "true".to_owned()));
     }
     if !down.is_empty() {
-        said.push(("down", listed(down)));
+        said.push(("down", down.spelt().unwrap_or_default()));
     }
-    let settings = entry.settings.iter().map(|setting| (setting.flag, setting.value.clone()));
+    let settings = entry.settings().iter().map(|setting| (setting.flag, setting.value.clone()));
     said.into_iter().chain(settings).map(|(flag, value)| Setting { flag, value }).collect()
 }
 
 /// The configuration with the [flags of](flags_of) `entry`. `None` if a setting has no name.
-pub(in super::super) fn configuration(family: &Family, entry: &Entry) -> Option<Configuration> {
+pub(in super::super) fn configuration(
+    family: &Family,
+    entry: &AnyScenario,
+) -> Option<Configuration> {
     let said = Vec::from_iter(flags_of(entry).into_iter().map(|it| (it.flag, it.value)));
     let has_tokens = entry.clients.iter().all(|client| client.session == Session::WithToken);
     let with_tokens = said.iter().cloned().chain([("tokens", "true".to_owned())]);
     // Only some families have clients with tokens.
     let configuration = has_tokens.then(|| family.configured(with_tokens).ok()).flatten();
     let configuration = configuration.or_else(|| family.configured(said).ok())?;
-    entry.put_as.starts_with(&format!("{configuration:?} ")).then_some(configuration)
+    entry.put_as().starts_with(&format!("{configuration:?} ")).then_some(configuration)
 }

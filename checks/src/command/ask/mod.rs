@@ -1,63 +1,42 @@
 //! `check ask`: which guarantees does a given configuration have?
 
-mod basis;
 pub(super) mod cluster;
-mod conflicts;
-mod deciding;
-mod gaps;
-mod inputs;
-mod model;
-mod names;
-mod scopes;
 mod idle;
 pub mod judge;
-mod lines;
 mod options;
-mod page;
-mod placeholders;
 mod print;
-pub mod product;
+#[cfg(feature = "databases")]
+mod product;
 mod promise;
 mod question;
 mod remarks;
-mod said;
-mod turns;
-mod unrelated;
 mod ways;
-mod weakest;
 mod words;
 
-use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::io::Write;
 use std::time::{Duration, Instant};
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::designs::WRITABLE;
-use holdfast_contract::consistency::Guarantee;
-use holdfast_family::invariants::{Invariant, required};
-use holdfast_products::{Chosen, Product, Promise};
+use holdfast_contract::settings::limits;
+use holdfast_scenarios::decision::{Decision, properties, safeguards};
+use holdfast_scenarios::invariants::{Invariant, required};
 
 use super::Limits;
-use crate::catalog::{self, Configuration, Family, families};
+use crate::ask::promise::{Promise, is_about_lost_writes};
+use crate::catalog::{self, Configuration, Family, Setting, families};
 use crate::error::Failure;
-use crate::explore::interrupt;
-use crate::family::Setting;
+use crate::explore::{Resources, interrupt};
 use crate::filter::search;
-use crate::schedule::Resources;
+use crate::flags;
 use crate::verdict::Status;
-use basis::Basis;
-use holdfast_ask::advice::Search;
-use holdfast_ask::{Decision, properties, safeguards};
-use holdfast_contract::settings::limits;
-use model::Model;
 use options::{JUDGED, Options, with_limits};
-use print::{FindCure, FindDeciding, Unknown};
-use question::{Question, is_yes};
-use scopes::Scope;
-use weakest::{Weakest, weakest};
-
+use print::Deployment;
 use promise::DURABILITY;
+use question::{Question, is_yes};
 use words::Words;
 
 /// Default time limit. Most questions take a few seconds.
@@ -76,12 +55,6 @@ const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
 const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_secs(2);
 /// The time limit for finding safer settings for a product, which may need several changes.
 const TIME_FOR_A_RECIPE: Duration = Duration::from_secs(30);
-
-/// See [`Model::time_for_a_gap`].
-const TIME_FOR_A_GAP: Duration = Duration::from_secs(10);
-
-/// Time limit for finding the deciding settings of a *yes*.
-const TIME_FOR_DECIDING: Duration = Duration::from_secs(6);
 
 /// The caveat on a *yes* where replicas do not agree on updates.
 const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions, compare-and-set and DEL, are \
@@ -102,15 +75,14 @@ impl Args for Ask {
     fn augment_args(command: Command) -> Command {
         let of_families = families().into_iter().map(|family| {
             let command = Command::new(family.name).visible_aliases(family.aliases.to_vec());
-            (family.flags)(command)
+            flags::of_family(family.definition, command)
                 .about(format!("Asks about {} replication", family.name))
                 .after_help(JUDGED)
         });
         let is_own = catalog::is_own();
-        // Products are translated to this project's protocols, so a catalog of one's own does not
-        // have them.
-        let products = product::commands().filter(|_| !is_own);
-        let subcommands = of_families.chain(products).map(with_limits);
+        let command = command.subcommands(of_families.map(with_limits));
+        #[cfg(feature = "databases")]
+        let command = product::with_commands(command);
         command
             .arg(
                 // Replaced before the command line is parsed: see `cluster`.
@@ -126,9 +98,7 @@ impl Args for Ask {
             .allow_external_subcommands(true)
             .subcommand_value_name("FAMILY")
             .subcommand_help_heading("Families and products")
-            .subcommands(subcommands)
             .subcommand(judge::command())
-            .subcommand(page::command().hide(is_own))
             .subcommand(ways::command())
     }
 
@@ -141,9 +111,13 @@ impl FromArgMatches for Ask {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
         let (name, flags) =
             matches.subcommand().ok_or_else(|| clap::Error::new(ErrorKind::MissingSubcommand))?;
-        let (limits, options) = if [judge::NAME, page::NAME, ways::NAME].contains(&name) {
+        #[cfg(feature = "databases")]
+        let (is_page, is_product) = (name == product::PAGE, product::is_command(name));
+        #[cfg(not(feature = "databases"))]
+        let (is_page, is_product) = (false, false);
+        let (limits, options) = if is_page || [judge::NAME, ways::NAME].contains(&name) {
             (Limits::from_arg_matches(flags)?, Options::default())
-        } else if catalog::family(&families(), name).is_ok() || product::called(name).is_some() {
+        } else if catalog::family(&families(), name).is_ok() || is_product {
             (Limits::from_arg_matches(flags)?, Options::from_arg_matches(flags)?)
         } else {
             // An unknown family has no flags; `execute` reports it.
@@ -163,89 +137,14 @@ impl Ask {
         let families = families();
         match self.name.as_str() {
             judge::NAME => return judge::execute(&families, &self.flags, self.limits, out),
-            page::NAME => return page::execute(&families, self.limits, out),
             ways::NAME => return ways::execute(&families, out),
+            #[cfg(feature = "databases")]
+            name if product::is_command(name) => return self.about_product(&families, out),
             _ => interrupt::listen(),
         }
-        let Some(product) = product::called(&self.name) else {
-            let family = known(&families, &self.name)?;
-            let configuration = (family.read)(&self.flags)?;
-            let words = Words::of_family(family.name);
-            let cure = |search: Search<'_>| search.one_setting(&configuration);
-            return self.answer(
-                family,
-                &configuration,
-                (&words, &[], Unknown::default()),
-                (&cure, &|_| Vec::new()),
-                out,
-            );
-        };
-        self.about_product(&families, product, out)
-    }
-
-    /// Answers about the weakest server, topic or resource in the given settings.
-    fn about_product(
-        &self,
-        families: &[Family],
-        product: &'static Product,
-        out: &mut dyn Write,
-    ) -> Result<Status, Failure> {
-        let asked = product::chosen(product, &self.flags)?;
-        conflicts::refuse_contradictions(product, &asked)?;
-        let (more, resources) = (&product::more(&self.flags), &self.limits.of_a_question());
-        let until = Instant::now() + self.limits.time.unwrap_or(USUAL_TIME);
-        let time_for_a_gap = self.stretched(TIME_FOR_A_GAP);
-        let model = Model { families, more, resources, until, time_for_a_gap };
-        let configured = |chosen: &Chosen<'_>| model.configured(chosen);
-        let Weakest { scope, gaps, causes, unfinished } =
-            weakest(&model, (product, &asked), |scope| self.compared(&model, scope))?;
-        let chosen = &gaps.as_ref().map_or(&scope.chosen, |gaps| &gaps.shown).clone();
-        let (family, configuration, translation) = configured(chosen)?;
-        if self.options.is_told() && self.options.all {
-            product::tell(product, &translation, out)?;
-        }
-        let basis = Basis::of(&asked, scope, chosen, &translation, (gaps, causes));
-        let notes = translation
-            .notes
-            .iter()
-            .filter(|_| !basis.is_undecided())
-            .map(|note| (*note).to_owned());
-        let not_covered = format!("Not covered: {}", product.not_covered);
-        let late = unfinished.map(|it| {
-            format!("The search for {} did not finish. Run it again with more --time.", it.name)
-        });
-        let read = late.into_iter().chain(asked.said.read.iter().cloned());
-        let notes: Vec<_> =
-            read.chain(basis.sentences()).chain(notes).chain([not_covered]).collect();
-        let words = Words::of_product(product, chosen);
-        let cure = |search: Search<'_>| {
-            search.of_product(product, chosen, |chosen| Ok(configured(chosen)?.1))
-        };
-        let doubts: BTreeSet<_> =
-            asked.scopes.iter().flat_map(|scope| scope.chosen.doubts()).collect();
-        let settings: Vec<_> =
-            doubts.into_iter().chain(asked.said.not_understood.iter().cloned()).collect();
-        let unknown = Unknown {
-            settings: &settings,
-            is_accepted: asked.is_accepted,
-            basis: Some(&basis),
-            is_unfinished: unfinished.is_some(),
-            bug_in_reads: asked.scopes.iter().find_map(|scope| scope.chosen.bug_in_reads()),
-        };
-        let deciding = |properties: &[&'static str]| {
-            let until = until.min(Instant::now() + TIME_FOR_DECIDING);
-            deciding::deciding(&Model { until, ..model }, (product, scope), properties)
-        };
-        self.answer(family, &configuration, (&words, &notes, unknown), (&cure, &deciding), out)
-    }
-
-    /// The properties by which `scope` is compared with others. Keeping writes comes first, even if
-    /// it is not asked about.
-    fn compared(&self, model: &Model<'_>, scope: &Scope) -> Result<Vec<&'static str>, Failure> {
-        let (family, configuration, _) = model.configured(&scope.chosen)?;
-        let kept = Promise::Kept.property(family.name);
-        let others = self.asked(family, &configuration, true)?.into_iter().filter(|it| *it != kept);
-        Ok([kept].into_iter().chain(others).collect())
+        let family = known(&families, &self.name)?;
+        let configuration = flags::configuration(family, &self.flags)?;
+        self.answer(family, &configuration, (&Words::of_family(family.name), &[], None), out)
     }
 
     /// Decides the question, and prints the answer in `words`, with `notes`.
@@ -253,16 +152,15 @@ impl Ask {
         &self,
         family: &Family,
         configuration: &Configuration,
-        (words, notes, unknown): (&Words, &[String], Unknown<'_>),
-        (cure, deciding): (FindCure<'_>, FindDeciding<'_>),
+        (words, notes, deployment): (&Words, &[String], Option<&dyn Deployment>),
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let mut asked = self.asked(family, configuration, words.product.is_some())?;
-        let is_confirmed = self.confirms_writes((family, configuration), words, &asked);
+        let is_confirmed = self.confirms_writes((family, configuration), deployment, &asked);
         asked.extend(is_confirmed.then_some(DURABILITY));
         let (resources, begun) = (self.limits.of_a_question(), Instant::now());
         let (decision, larger) = self.decide((family, configuration), words, &asked, &resources)?;
-        let idle = match words.product {
+        let idle = match deployment {
             Some(_) => Vec::new(),
             None => self.idle(family, configuration, (&decision, &asked)),
         };
@@ -286,10 +184,8 @@ impl Ask {
             family,
             configuration,
             notes,
-            unknown,
+            deployment,
             asked: &asked,
-            cure,
-            deciding,
             time_for_a_cure: self.time_for_a_cure(words, begun.elapsed()),
             resources: &resources,
             subjects: configuration.subjects(),
@@ -333,19 +229,18 @@ impl Ask {
     fn confirms_writes(
         &self,
         (family, configuration): (&Family, &Configuration),
-        words: &Words,
+        deployment: Option<&dyn Deployment>,
         asked: &[&str],
     ) -> bool {
-        let is_needed = match words.product {
-            Some(_) => {
-                asked.contains(&Promise::Kept.property(family.name))
-                    && !product::more(&self.flags).is_empty()
+        let is_needed = match deployment {
+            Some(it) => {
+                asked.contains(&Promise::Kept.property(family.name)) && it.has_added_flags()
             }
             None => {
                 let is_limited =
                     || configuration.withheld().iter().any(|it| it.property == DURABILITY);
                 self.options.properties.is_empty()
-                    || asked.iter().any(|it| promise::is_about_lost_writes(it)) && is_limited()
+                    || asked.iter().any(|it| is_about_lost_writes(it)) && is_limited()
             }
         };
         is_needed && !family.invariants.is_empty() && !asked.contains(&DURABILITY)
@@ -423,22 +318,36 @@ impl Ask {
     }
 }
 
+/// The command line with cluster files, designs and products written as flags of this program.
+///
+/// # Errors
+/// If a cluster file cannot be read.
+pub(super) fn spelt_out(words: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
+    #[cfg(feature = "databases")]
+    let words = holdfast_databases::ask::arguments::spelt_out(words);
+    cluster::spelt_out(words)
+}
+
 /// The note for an answer that contradicts `theorem`.
 fn contradiction(theorem: &str) -> String {
     format!(
         "The protocol claims that the theorem {theorem} covers this configuration, but the search contradicts that. Either the \
-         handlers or the conditions in `Protocols::theorem` are wrong."
+         handlers or the conditions in its definition are wrong."
     )
 }
 
 /// Looks up the family `name`. A subject such as "failover" has scenarios, but is not a family.
 fn known<'a>(families: &'a [Family], name: &str) -> Result<&'a Family, Failure> {
     catalog::family(families, name).map_err(|unknown| {
+        #[cfg(feature = "databases")]
+        let products = product::instead_of(name);
+        #[cfg(not(feature = "databases"))]
+        let products = "";
         let scenarios = match search(families, Some(name)) {
             Ok(_) => format!("; scenarios about it: {} list \"{name}\"", catalog::program()),
             Err(_) => String::new(),
         };
-        Failure::Usage(format!("{unknown}{scenarios}{}", product::known(name)))
+        Failure::Usage(format!("{unknown}{scenarios}{products}"))
     })
 }
 

@@ -80,6 +80,7 @@ pub(super) enum Format {
 
 impl Options {
     /// Whether people read the answer.
+    #[cfg(feature = "databases")]
     pub(super) fn is_told(&self) -> bool {
         self.format == Format::Text && !self.mermaid && self.save.is_none()
     }

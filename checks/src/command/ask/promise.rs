@@ -1,12 +1,12 @@
 //! Describes guarantees to clients (`Promise` in the code) in words that need no knowledge of
 //! Holdfast.
 
-use holdfast_contract::consistency::Guarantee;
-use holdfast_family::invariants::NO_ACKNOWLEDGED_WRITE_IS_LOST;
-use holdfast_products::Promise;
+use holdfast_cluster::consistency::Guarantee;
+use holdfast_scenarios::invariants::NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
 use super::words::Words;
 use crate::ask::Subject;
+use crate::ask::promise::Promise;
 use crate::catalog::{Configuration, Family};
 use crate::verdict::Statement;
 
@@ -27,17 +27,6 @@ pub(super) const DURABILITY: &str = NO_ACKNOWLEDGED_WRITE_IS_LOST.name;
 
 /// The name for keeping writes that every product accepts.
 pub(super) const KEPT: &str = "no-acknowledged-update-is-lost";
-
-/// Whether `name` is some family's name for keeping writes.
-pub(super) fn is_about_lost_writes(name: &str) -> bool {
-    let families = ["single-leader", "multi-leader", "multi-leader-certification"];
-    families.iter().any(|other| Promise::Kept.property(other) == name)
-}
-
-/// The name in `family` of the property that another family calls `name`.
-pub(super) fn in_family<'a>(name: &'a str, family: &str) -> &'a str {
-    if is_about_lost_writes(name) { Promise::Kept.property(family) } else { name }
-}
 
 /// Whether the guarantee that `statement` makes is kept, as a sentence without its full stop.
 pub(super) fn says(words: &Words, of: &Family, statement: &Statement, is_kept: bool) -> String {

@@ -3,12 +3,12 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_ask::Decision;
+use holdfast_scenarios::decision::Decision;
 
 use crate::answer::{Answer, Evidence};
 use crate::catalog::{Configuration, Family};
 use crate::error::Failure;
-use crate::schedule::Resources;
+use crate::explore::Resources;
 
 /// The ticks of a second search, if the first one has exercised nothing. A write may have to wait
 /// for a clock.
@@ -115,8 +115,7 @@ impl<'a> Question<'a> {
     ) -> Result<Decision, Failure> {
         let invariants = self.family.invariants.iter().map(|it| it.name);
         let invariants = Vec::from_iter(invariants.filter(|it| properties.contains(it)));
-        let worlds =
-            [configuration.small_worlds()?.explored, configuration.own_worlds(&invariants)?];
+        let worlds = [configuration.small_worlds()?, configuration.own_worlds(&invariants)?];
         Ok(Decision::of(worlds.concat(), properties))
     }
 }

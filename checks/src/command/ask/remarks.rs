@@ -1,13 +1,14 @@
 //! What an answer says about a configuration besides its verdicts.
 
+use holdfast_cluster::Workload;
 use holdfast_cluster::designs::TRIALS;
 use holdfast_cluster::{Ask, Environment, FaultBudget};
 use holdfast_contract::vocabulary::ReplicaSet;
 
-use crate::ask::{Workload, asks};
+use crate::ask::Attempt;
 use crate::catalog::Configuration;
-use crate::explore::{Shrunk, Trace};
-use crate::family::Setting;
+use crate::catalog::Setting;
+use crate::explore::Trace;
 
 /// The sentences that apply to `configuration`.
 pub(super) fn of(configuration: &Configuration) -> impl Iterator<Item = String> + use<> {
@@ -43,10 +44,10 @@ pub(super) fn single_deliveries(configuration: &Configuration) -> Option<&'stati
 }
 
 /// What the counterexample `trace` of `world` needs that no trial of the table of designs has.
-pub(super) fn beyond_the_table(world: &Workload, trace: &Trace) -> Option<String> {
-    let Shrunk { environment, clients, .. } = world.cluster.shrunk(&trace.path)?;
+pub(super) fn beyond_the_table(world: &Attempt, trace: &Trace) -> Option<String> {
+    let Workload { environment, clients } = world.cluster.shrunk(&trace.path)?.workload();
     let extra = |count: fn(FaultBudget) -> u8| {
-        let most = TRIALS.iter().map(|it| count(it.environment.faults)).max().unwrap_or(0);
+        let most = TRIALS.iter().map(|it| count(it.workload.environment.faults)).max().unwrap_or(0);
         Some(count(environment.faults)).filter(|it| *it > most).unwrap_or(0)
     };
     let faults = FaultBudget {
@@ -65,7 +66,7 @@ pub(super) fn beyond_the_table(world: &Workload, trace: &Trace) -> Option<String
     let arrows = Vec::from_iter(trace.story.searched().iter().filter_map(|it| it.arrow.as_ref()));
     let has_copies = (0..arrows.len()).any(|at| arrows[..at].contains(&arrows[at]));
     needs.extend(has_copies.then(|| "a message that arrives twice".to_owned()));
-    let asked = Vec::from_iter(clients.iter().flat_map(asks));
+    let asked = Vec::from_iter(clients.iter().flat_map(|client| client.asks()));
     let other = asked.iter().find(|it| !matches!(it, Ask::Read(_) | Ask::Write(..)));
     needs.extend(other.map(|it| format!("a request to {}", it.operation())));
     needs.extend((asked.len() > 3).then(|| format!("{} requests", asked.len())));
@@ -78,8 +79,9 @@ fn blocked_writes(configuration: &Configuration) -> Option<String> {
     let lost = number(configuration.limits(), "permanent-crashes").filter(|it| *it > 0)?;
     let all = Setting::replicas(&configuration.settings())?;
     let down = ReplicaSet::first(all).difference(ReplicaSet::first(all.saturating_sub(lost)));
-    let cluster = configuration.surrounded(Environment { down, ..Environment::CALM }, &[]);
-    (!cluster.any()?.can_serve()).then(|| {
+    let cluster = configuration
+        .facing(Workload { environment: Environment { down, ..Environment::CALM }, clients: &[] });
+    (!cluster.can_serve()).then(|| {
         format!("After the loss of {lost} of {all} machines, writes or reads may never complete.")
     })
 }

@@ -9,7 +9,7 @@ use super::Limits;
 use crate::catalog::Family;
 use crate::error::Failure;
 use crate::verdict::Status;
-use holdfast_ask::ways::write;
+use holdfast_scenarios::decision::ways::write;
 
 /// The name of the subcommand.
 pub(super) const NAME: &str = "ways";

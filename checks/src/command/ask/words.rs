@@ -4,16 +4,23 @@
 
 use holdfast_cluster::{Address, Moment, Story, Violation};
 use holdfast_contract::vocabulary::ReplicaSet;
-use holdfast_products::{Chosen, Product};
 
+use crate::ask::promise::Promise;
 use crate::explore::Trace;
-use crate::spelling::capitalised;
+use holdfast_text::capitalised;
 
 /// The condition of every *yes* about a product.
 const IN_FORCE: &str = "provided that the deciding settings are in force on every server";
 
+/// The sentences in which a database product differs from a protocol.
+pub(super) trait Product {
+    /// Whether the product keeps `promise`, without a full stop.
+    fn says(&self, promise: Promise, is_kept: bool) -> String;
+    /// The `steps` of a counterexample, with those that the model leaves out.
+    fn completed(&self, steps: Vec<String>) -> Vec<String>;
+}
+
 /// The words for a configuration.
-#[derive(Clone, Debug)]
 pub(super) struct Words {
     /// What was asked about, at the start of a sentence.
     pub(super) subject: String,
@@ -24,15 +31,15 @@ pub(super) struct Words {
     /// Any other role.
     pub(super) follower: String,
     /// The product, if the question is about one.
-    pub(super) product: Option<&'static Product>,
+    pub(super) product: Option<&'static dyn Product>,
     /// The role that promotes a follower, where followers do not elect.
-    promoter: Option<&'static str>,
+    pub(super) promoter: Option<&'static str>,
     /// The condition under which the product keeps acknowledged writes.
     pub(super) proviso: Option<String>,
     /// The product's servers and settings as a subject, and whether that is a plural.
-    design: Option<(String, bool)>,
+    pub(super) design: Option<(String, bool)>,
     /// Phrases of the model, each with the product's.
-    phrases: &'static [(&'static str, &'static str)],
+    pub(super) phrases: &'static [(&'static str, &'static str)],
 }
 
 /// The cause of a violation. A read that only contradicts an earlier read misses no acknowledged
@@ -68,21 +75,6 @@ impl Words {
             proviso: None,
             design: None,
             phrases: &[],
-        }
-    }
-
-    /// The words for a product with these settings.
-    pub(super) fn of_product(product: &'static Product, chosen: &Chosen<'_>) -> Self {
-        Self {
-            subject: product.words.name.to_owned(),
-            replicas: product.replicas(chosen, usize::from(ReplicaSet::CAPACITY)),
-            leader: product.words.leader.to_owned(),
-            follower: product.words.follower.to_owned(),
-            product: Some(product),
-            promoter: chosen.promoter(),
-            proviso: chosen.conditions(),
-            design: Some(chosen.design()),
-            phrases: chosen.phrases(),
         }
     }
 

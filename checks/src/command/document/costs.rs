@@ -14,7 +14,7 @@ pub(super) fn costs(outcomes: &[&Outcome<'_>]) -> String {
                 format!("{} / {} / {}", it.delays, it.messages, it.syncs)
             })
         });
-        let settings = cell(&configuration(&entry.settings));
+        let settings = cell(&configuration(entry.settings()));
         [entry.family.to_owned(), settings, write, read, format!("`{}`", entry.name)]
     });
     let heads = ["protocol", "configuration", "write", "read", "scenario"];

@@ -20,8 +20,8 @@ use crate::explore::Trace;
 use crate::mutation::recorded::Seeded;
 use crate::report::{Outcome, known_for, marked, steps_to};
 use crate::staleness::{self, Staleness};
-use crate::suggest::unknown;
 use crate::verdict::Judged;
+use holdfast_text::unknown;
 
 const NAMES: [&str; 14] = [
     "designs",

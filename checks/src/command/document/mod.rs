@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use holdfast_cluster::Tier;
 
-use crate::catalog::{Entry, Family, entries, families};
+use crate::catalog::{AnyScenario, Family, entries, families};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;
@@ -165,7 +165,7 @@ impl Pages {
 
     /// The scenarios whose results the sections show, in the order of the catalog.
     #[must_use]
-    pub fn scenarios<'a>(&self, families: &'a [Family]) -> Vec<&'a Entry> {
+    pub fn scenarios<'a>(&self, families: &'a [Family]) -> Vec<&'a AnyScenario> {
         let needed: BTreeSet<_> =
             self.sections.iter().flatten().flat_map(|section| section.needs()).collect();
         entries(families).filter(|entry| needed.contains(entry.name)).collect()

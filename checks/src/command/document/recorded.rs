@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::error::Failure;
 use crate::explore::{Cause, End, Exploration};
 use crate::files;
@@ -56,7 +56,7 @@ impl Records {
             (judged.statement.name.to_owned(), path)
         };
         let record = Record {
-            put_as: entry.put_as.clone(),
+            put_as: entry.put_as().clone(),
             states: judgement.exploration.states,
             depth: judgement.exploration.depth,
             truncated: judgement.truncated(),
@@ -80,13 +80,13 @@ impl Records {
     /// # Errors
     /// If there is no record, the scenario has changed since, or a recorded path no longer
     /// reproduces its result.
-    pub fn outcome<'a>(&self, entry: &'a Entry) -> Result<Outcome<'a>, Failure> {
+    pub fn outcome<'a>(&self, entry: &'a AnyScenario) -> Result<Outcome<'a>, Failure> {
         let stale = |why: &str| {
             let fix = format!("{} --tier all", super::REWRITE);
             Failure::Usage(format!("{FILE}: {} {why}; to fix it: {fix}", entry.name))
         };
         let record = self.0.get(entry.name).ok_or_else(|| stale("is missing"))?;
-        if record.put_as != entry.put_as {
+        if record.put_as != entry.put_as() {
             return Err(stale("was another scenario when it was recorded"));
         }
         let mut traces = Vec::new();

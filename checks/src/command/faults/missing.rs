@@ -8,14 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use crate::catalog::{Case, families};
+use crate::catalog::Setting;
+use crate::catalog::families;
 use crate::command::faults::nearby::{Broken, Nearby};
 use crate::command::faults::package::Mutant;
 use crate::command::simulate::worlds;
 use crate::error::Failure;
-use crate::family::Setting;
+use crate::explore::cores;
 use crate::mutation::written::about;
-use crate::schedule::cores;
 use crate::walks::{EVERYWHERE, Gait, walk_each};
 
 /// The number of walks in each cluster of a configuration.
@@ -83,7 +83,7 @@ impl Questions {
         let families = families();
         let entries = families.iter().flat_map(|family| family.entries());
         let asked = entries.map(|entry| {
-            let flags = entry.settings.iter().flat_map(Setting::words);
+            let flags = entry.settings().iter().flat_map(Setting::words);
             (std::iter::once(entry.family.to_owned()).chain(flags).collect(), None)
         });
         let (known, nearby) = (asked.collect(), Nearby::each(&families)?);
@@ -158,10 +158,9 @@ impl Questions {
 /// The properties that random walks through the clusters of a configuration do not violate.
 fn kept_without_a_fault(words: &[String]) -> Result<Vec<&'static str>, String> {
     let (worlds, _) = worlds(&families(), words).map_err(|failure| failure.to_string())?;
-    let places: Vec<_> = worlds.iter().map(Case::place).collect();
     let gait = Gait { steps: STEPS.into(), seed: 0, threads: cores() as u64 };
-    let walks = walk_each(&places, gait, WALKS, |_| true, EVERYWHERE);
-    let judged = worlds.iter().flat_map(|world| &world.statements);
+    let walks = walk_each(&worlds, gait, WALKS, |_| true, EVERYWHERE);
+    let judged = worlds.iter().flat_map(|world| world.statements());
     let can_break = judged.filter(|one| one.kind.is_safety());
     let names: BTreeSet<_> = can_break.map(|one| one.name).collect();
     Ok(names.into_iter().filter(|name| !walks.found.contains_key(name)).collect())

@@ -15,8 +15,8 @@ use crate::change::Changed;
 use crate::error::Failure;
 use crate::mutation::edits::{delayed_syncs, handlers};
 use crate::mutation::written::{Fate, listed, print_named, selected};
-use crate::units::duration;
 use crate::verdict::Status;
+use holdfast_text::duration;
 
 mod missing;
 mod nearby;
@@ -115,14 +115,13 @@ impl Faults {
     /// Runs `seed-faults`, which tests the mutants of the built-in protocols.
     fn of_this_project(&self) -> Result<Status, Failure> {
         let here = env::current_dir()?;
-        let is_root =
-            |folder: &&Path| folder.join("checks/mutation/seed-faults/Cargo.toml").is_file();
+        let is_root = |folder: &&Path| folder.join("checks/mutation/seed-faults/main.rs").is_file();
         let root = here.ancestors().find(is_root).ok_or_else(|| {
             Failure::Usage("start it in a copy of the sources: it builds them".to_owned())
         })?;
         let cargo = env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
         let mut command = Command::new(cargo);
-        command.args(["run", "--quiet", "--package", "holdfast-seeded-faults", "--"]);
+        command.args(["run", "--quiet", "--bin", "seed-faults", "--"]);
         command.arg(if self.changed { "--changed" } else { "--derived" });
         command.args(["--time", &self.time]).args(&self.file).args(&self.names);
         status(command.current_dir(root).status()?.code())

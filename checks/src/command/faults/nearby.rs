@@ -6,21 +6,22 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_cluster::Workload;
 use holdfast_cluster::script::client;
 use holdfast_cluster::{
     Ask, At, Client, Environment, FaultBudget, Links, NetworkKind, Stability, Step, Verdict,
 };
 
 use super::scripts::{anywhere, twice};
-use crate::ask::Workload;
-use crate::catalog::{Configuration, Entry, Family};
+use crate::ask::Attempt;
+use crate::ask::Way;
+use crate::catalog::Setting;
+use crate::catalog::{AnyScenario, Configuration, Family};
 use crate::command::Limits;
 use crate::command::saved::Saved;
 use crate::error::Failure;
 use crate::explore::{End, SearchOptions, Sought, Supervisor, Trace};
-use crate::family::Setting;
 use crate::mutation::bounded::{Work, within};
-use crate::situations::Way;
 use crate::verdict::{Kind, Statement};
 
 /// The limit for the search of one variation.
@@ -63,7 +64,7 @@ const ASKED_FOR: [(&str, Count); 5] = [
 /// The variations of the scenarios that share one configuration.
 pub(super) struct Nearby {
     configuration: Configuration,
-    worlds: Vec<Workload>,
+    worlds: Vec<Attempt>,
 }
 
 /// A property that a variation violates, or that a panic leaves undecided.
@@ -80,9 +81,9 @@ impl Nearby {
     pub(super) fn each(families: &[Family]) -> Result<Vec<Self>, Failure> {
         let (mut found, mut larger) = (Vec::new(), Vec::new());
         for family in families {
-            let mut alike: BTreeMap<Vec<String>, Vec<&Entry>> = BTreeMap::new();
+            let mut alike: BTreeMap<Vec<String>, Vec<&AnyScenario>> = BTreeMap::new();
             for entry in family.entries() {
-                let words = entry.settings.iter().flat_map(Setting::words).collect();
+                let words = entry.settings().iter().flat_map(Setting::words).collect();
                 alike.entry(words).or_default().push(entry);
             }
             for entries in alike.values() {
@@ -96,12 +97,12 @@ impl Nearby {
     }
 
     /// Builds the variations of `entries`, which share a configuration.
-    fn new(family: &Family, entries: &[&Entry]) -> Result<Self, Failure> {
+    fn new(family: &Family, entries: &[&AnyScenario]) -> Result<Self, Failure> {
         // Whatever a scenario is about, timers repeat messages and machines crash.
         let usual = FaultBudget { repeats: 1, unclean_crashes: 1, ..FaultBudget::NONE };
         let mut faults =
             entries.iter().fold(usual, |all, entry| all.or(entry.environment.faults.at_most(1)));
-        let settings = entries.iter().take(1).flat_map(|entry| &entry.settings);
+        let settings = entries.iter().take(1).flat_map(|entry| entry.settings());
         let settings = settings.map(|Setting { flag, value }| (*flag, value.clone()));
         let allowed = ASKED_FOR.map(|(flag, count)| (flag, count(&mut faults).to_string()));
         let configuration = family.configured(settings.chain(allowed))?;
@@ -112,7 +113,7 @@ impl Nearby {
     }
 
     /// The scenarios of `entries` with one more replica, if that is a setting.
-    fn with_one_more_replica(&self, entries: &[&Entry]) -> Option<Self> {
+    fn with_one_more_replica(&self, entries: &[&AnyScenario]) -> Option<Self> {
         let replicas = Setting::replicas(&self.configuration.settings())?;
         let configuration =
             self.configuration.with("replicas", &(replicas + 1).to_string()).ok()?;
@@ -147,8 +148,8 @@ impl Nearby {
         unfinished: &mut usize,
         is_sought: impl Fn(&str) -> bool,
     ) -> Option<Broken> {
-        let case = &self.worlds.get(world)?.case;
-        let judged = case.statements.iter().enumerate();
+        let case = &self.worlds.get(world)?.scenario;
+        let judged = case.statements().enumerate();
         let sought = judged.filter(|(_, one)| {
             (one.kind.is_safety() || one.name == ANSWERED) && is_sought(one.name)
         });
@@ -164,7 +165,7 @@ impl Nearby {
         let panics = matches!(found.end, End::Panicked { .. });
         sought.into_iter().find_map(|index| {
             let trace = if panics { None } else { Some(found.traces.get(index)?.clone()?) };
-            Some(Broken { world, property: case.statements[index].name, trace })
+            Some(Broken { world, property: case.claims[index].0.name, trace })
         })
     }
 
@@ -176,7 +177,7 @@ impl Nearby {
         let is_told = |one: &Statement| one.kind == Kind::Witness || one.name == broken.property;
         match &broken.trace {
             Some(trace) if broken.property != ANSWERED => {
-                saved.smallest(&world.case, (broken.property, trace), &resources, is_told)
+                saved.smallest(&world.scenario, (broken.property, trace), &resources, is_told)
             }
             // Do not shrink: a correct protocol needs the retransmissions that this trace does not
             // use.
@@ -187,7 +188,7 @@ impl Nearby {
 
 /// The variations of `entries`, those with the fewest requests first. `faults` has the kinds that
 /// may be added.
-fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<Variation> {
+fn near(entries: &[&AnyScenario], mut faults: FaultBudget) -> Vec<Variation> {
     let mut worlds: Vec<Variation> = Vec::new();
     for entry in entries {
         let there = finite(entry.environment);
@@ -211,27 +212,35 @@ fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<Variation> {
 }
 
 /// Pairs each of `worlds` with each safety property that holds in one of `entries`.
-fn ways(entries: &[&Entry], worlds: Vec<Variation>) -> Vec<Way> {
+fn ways(entries: &[&AnyScenario], worlds: Vec<Variation>) -> Vec<Way> {
     let claims = entries.iter().flat_map(|entry| &entry.claims);
     let kept = claims.filter(|(one, verdict)| one.kind.is_safety() && *verdict == Verdict::Holds);
     let mut kept: Vec<_> = kept.map(|(one, _)| one.name).collect();
     kept.sort_unstable();
     kept.dedup();
     let of_generated = |(scenario, environment, clients)| {
-        kept.iter().map(move |property| Way { scenario, property, environment, clients })
+        kept.iter().map(move |property| Way {
+            scenario,
+            property,
+            workload: Workload { environment, clients },
+        })
     };
     worlds.into_iter().flat_map(of_generated).collect()
 }
 
 /// Liveness variations of `entries`, with one lost message and unlimited retransmissions and
 /// retries. Each also has a version in which clients may ask any replica.
-fn losses(entries: &[&Entry]) -> Vec<Way> {
+fn losses(entries: &[&AnyScenario]) -> Vec<Way> {
     let faults = FaultBudget { losses: 1, ..FaultBudget::NONE };
     let environment = Environment { faults, ..Environment::CALM }.repeating().retrying();
     let ways = entries.iter().flat_map(|entry| {
         let (scenario, property) = (entry.name, ANSWERED);
         let clients = [entry.clients, anywhere(entry.clients)];
-        clients.map(|clients| Way { scenario, property, environment, clients })
+        clients.map(|clients| Way {
+            scenario,
+            property,
+            workload: Workload { environment, clients },
+        })
     });
     ways.collect()
 }
@@ -251,7 +260,7 @@ fn finite(environment: Environment) -> Environment {
 /// A scenario with two successive leaders that cannot reach each other. The first has two
 /// uncommitted updates, and the second has one. A third replica then has to choose between their
 /// logs.
-fn two_leaders(entries: &[&Entry]) -> Option<Variation> {
+fn two_leaders(entries: &[&AnyScenario]) -> Option<Variation> {
     let steps = entries.iter().flat_map(|entry| entry.clients).flat_map(|client| client.script);
     let mut updates = Vec::new();
     for step in steps {
@@ -296,20 +305,23 @@ mod tests {
             .fold(FaultBudget::NONE, |all, entry| all.or(entry.environment.faults.at_most(1)));
         let ways = ways(&entries, near(&entries, known));
         let kinds = |faults: FaultBudget| faults.each().into_iter().filter(|one| *one > 0).count();
-        let (leaders, others): (Vec<_>, Vec<_>) =
+        let (leaders, others): (Vec<&Way>, Vec<_>) =
             ways.iter().partition(|way| way.scenario == "two-leaders");
         assert!(!leaders.is_empty() && !others.is_empty(), "{ways:?}");
         for way in others {
             let near = entries.iter().find(|entry| entry.name == way.scenario);
             let near = near.expect("each has the name of its scenario");
-            if way.environment == finite(near.environment) {
+            if way.workload.environment == finite(near.environment) {
                 let edited = [anywhere, twice].map(|edit| edit(near.clients));
-                assert!(edited.contains(&way.clients), "{way:?}");
+                assert!(edited.contains(&way.workload.clients), "{way:?}");
             } else {
                 let expected = kinds(near.environment.faults) + 1;
-                assert_eq!(kinds(way.environment.faults), expected, "{way:?}");
+                assert_eq!(kinds(way.workload.environment.faults), expected, "{way:?}");
             }
-            assert!(!way.environment.faults.each().contains(&FaultBudget::UNLIMITED), "{way:?}");
+            assert!(
+                !way.workload.environment.faults.each().contains(&FaultBudget::UNLIMITED),
+                "{way:?}"
+            );
         }
     }
 

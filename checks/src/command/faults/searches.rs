@@ -9,13 +9,13 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::package::Mutant;
-use crate::catalog::{Entry, families, find, program};
+use crate::catalog::{AnyScenario, families, find, program};
 use crate::command::Limits;
 use crate::explore::{End, Supervisor};
+use crate::explore::{cores, on_threads, on_threads_with};
 use crate::mutation::bounded::{self, Work};
 use crate::mutation::worker::{Worker, serve};
 use crate::mutation::written::Fate;
-use crate::schedule::{cores, on_threads, on_threads_with};
 use crate::verdict::{Status, words};
 
 /// A scenario with its limit. Without a limit, the search measures the scenario.
@@ -47,7 +47,7 @@ pub(super) fn work(out: &mut dyn Write) -> Result<(), String> {
     })
 }
 
-fn outcome(entry: &Entry, supervisor: &Supervisor, limit: Option<Work>) -> Outcome {
+fn outcome(entry: &AnyScenario, supervisor: &Supervisor, limit: Option<Work>) -> Outcome {
     let (judgement, work) = match limit {
         Some(limit) => (bounded::explore(entry, supervisor, limit), Work::default()),
         None => bounded::measure(entry, supervisor),

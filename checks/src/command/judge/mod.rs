@@ -9,7 +9,7 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
-use holdfast_contract::consistency::Guarantee;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_judge::history::History;
 use holdfast_judge::judgement::{Evidence, Judgement, Verdict};
 
@@ -94,7 +94,7 @@ fn save(
     let resources = Limits::default().of_a_question();
     let saved = Saved::new(name, &broken.configuration([0; 3])?);
     let found = broken.nearest(histories.time(), &resources)?.and_then(|(world, trace)| {
-        saved.smallest(&world.case, (guarantee.name(), &trace), &resources, |_| true)
+        saved.smallest(&world.scenario, (guarantee.name(), &trace), &resources, |_| true)
     });
     let scenario = found.ok_or_else(|| {
         Failure::Usage(format!(

@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use holdfast_cluster::Client;
-use holdfast_contract::consistency::Guarantee;
+use holdfast_cluster::consistency::Guarantee;
 
 use super::run::Faults;
-use crate::ask::Workload;
+use crate::ask::Attempt;
 use crate::catalog::{self, Configuration, Family};
 use crate::command::ask::cluster::Settings;
 use crate::error::Failure;
+use crate::explore::Resources;
 use crate::explore::{SearchOptions, Sought, Supervisor, Trace};
-use crate::schedule::Resources;
 use crate::walks::{EVERYWHERE, Gait, walk};
 
 /// The limits on crashes, suspicions and other faults for the small scenarios that are explored
@@ -53,14 +53,14 @@ impl Broken<'_> {
         &self,
         time: Duration,
         resources: &Resources,
-    ) -> Result<Option<(Workload, Trace)>, Failure> {
+    ) -> Result<Option<(Attempt, Trace)>, Failure> {
         let supervisor = Supervisor::new(resources.memory);
         let name = self.guarantee.name();
         let mut left = time;
         let worlds = FEW.iter().flat_map(|most| self.clients.iter().map(|some| (*most, some)));
         for (most, clients) in worlds {
             let world = self.configuration(most)?.recorded(self.guarantee, clients)?;
-            let Some(sought) = world.statements.iter().position(|one| one.name == name) else {
+            let Some(sought) = world.statements().position(|one| one.name == name) else {
                 continue;
             };
             let (nearest, ticket) = (Sought::Nearest(vec![sought]), supervisor.watch(left / 2));
@@ -78,7 +78,7 @@ impl Broken<'_> {
         let world = self.configuration(MANY)?.recorded(self.guarantee, clients)?;
         let gait = Gait { steps: STEPS, seed: 0, threads: THREADS };
         let mut walks = walk(
-            &[world.case.place()],
+            std::slice::from_ref(&world.scenario),
             gait,
             |one| one.name == name,
             EVERYWHERE,

@@ -6,7 +6,7 @@ use holdfast_cluster::{Address, Moment, Story};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_prove::counterexample::{Counterexample, Fact};
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::command::Limits;
 use crate::error::Failure;
 use crate::report::{draw, known_for, marked, steps_to, width};
@@ -85,7 +85,7 @@ fn replica(fact: &Fact) -> Option<&str> {
 
 /// Prints the shortest counterexample of `entry`. The status says whether the search found it.
 pub(super) fn reached(
-    entry: &Entry,
+    entry: &AnyScenario,
     limits: &Limits,
     out: &mut dyn Write,
 ) -> Result<Status, Failure> {

@@ -13,15 +13,15 @@ use holdfast_prove::induction::{Answer, Obligation, POSSIBLE};
 use holdfast_prove::theorem::{Proof, Theorem};
 
 use super::Limits;
-use crate::catalog::{Entry, Family, families, program};
+use crate::catalog::{AnyScenario, Family, families, program};
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::report::{Fitted, Tone, styled, width, wrap_whole};
 use crate::run::stages::theorems::{not_tied, status_of};
-use crate::suggest::unknown;
-use crate::units::seconds;
 use crate::verdict::Status;
 use counterexample::{draw_it, print_counterexample};
+use holdfast_text::seconds;
+use holdfast_text::unknown;
 
 /// Options of `check prove`.
 #[derive(Args, Debug)]
@@ -123,8 +123,8 @@ impl Prove {
         let mut entries = family_of(families, theorem).into_iter().flat_map(Family::entries);
         // An assumption about the environment cannot be switched off in the protocol, so its
         // scenario is found by name.
-        let lacks_it = |entry: &&Entry| {
-            entry.without == [safeguard] || entry.name.strip_prefix("without-") == Some(safeguard)
+        let lacks_it = |entry: &&AnyScenario| {
+            entry.without() == [safeguard] || entry.name.strip_prefix("without-") == Some(safeguard)
         };
         let Some(entry) = entries.find(lacks_it) else { return Ok(Status::Fine) };
         writeln!(

@@ -4,15 +4,15 @@
 use std::collections::BTreeSet;
 use std::io::Write;
 
-use holdfast_family::trial::{Fate, Trial};
+use crate::statements::{Fate, Trial};
 use holdfast_prove::theorem::Theorem;
 
 use super::family_of;
 use crate::catalog::Family;
 use crate::error::Failure;
 use crate::report::{Tone, steps_to, styled, width, wrap_whole};
-use crate::units::thousands;
 use crate::verdict::Status;
+use holdfast_text::thousands;
 
 /// The number of states to visit in each scenario, which takes a few seconds for each theorem.
 const MOST_STATES: usize = 5_000;
@@ -23,7 +23,8 @@ pub(super) fn try_it(
     theorem: &Theorem,
     out: &mut dyn Write,
 ) -> Result<Status, Failure> {
-    let tried = family_of(families, theorem).and_then(|of| (of.tried)(theorem, MOST_STATES));
+    let tried = family_of(families, theorem)
+        .and_then(|of| crate::statements::tried(of, theorem, MOST_STATES));
     let Some(Trial { explored, statements }) = tried else {
         let said = format!(
             "the protocol's states are not mapped to the relations of {}: add the mapping to SHOWN",

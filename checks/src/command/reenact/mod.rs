@@ -1,27 +1,33 @@
 //! `check reenact`: reproduces the shortest counterexample on real processes, which are either
 //! Holdfast nodes or the servers of a database.
 
+#[cfg(feature = "databases")]
+mod servers;
+
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use clap::Args;
-use holdfast_products::Promise;
-use holdfast_servers::{Search, Wanted, observe, seen};
+use holdfast_cluster::{Ask, At, Client, Cluster, Step};
+use holdfast_judge::seen::{self, Violated};
 
 use super::Limits;
-use super::ask::product::pasted_settings;
 use super::explain::introduce;
-use crate::catalog::{families, family, find, has_nodes, is_own, program};
-use crate::directions::{NUMBERED_BY_CLOCKS, as_on_nodes, directions, is_numbered_by_clocks};
+use crate::catalog::{AnyScenario, families, family, find, has_nodes, program};
+use crate::directions::{directions, is_numbered_by_clocks};
 use crate::error::Failure;
+use crate::explore::AnyCluster;
 use crate::explore::interrupt;
 use crate::files;
 use crate::report::known_for;
 use crate::report::{Tone, styled};
 use crate::scenarios::nearest;
-use crate::verdict::{Judged, Status};
+use crate::verdict::{Judged, Kind, Statement, Status};
+
+/// The note about `versions=single-writer`, which nodes refuse: see [`is_numbered_by_clocks`].
+const NUMBERED_BY_CLOCKS: &str = "Nodes have no versions=single-writer. They use wall-clock, which orders one client's writes alike.";
 
 /// The arguments of `check reenact`.
 #[derive(Args, Debug)]
@@ -51,27 +57,12 @@ pub struct Reenact {
 
 impl Reenact {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        let (families, resources) = (families(), self.limits.of_a_question());
-        let search = Search::new(&families, &resources).within(self.limits.time);
-        if self.scenario == observe::NAME && !is_own() {
-            return observe::execute(self.rounds, &search, out);
-        }
-        if let Some(product) = holdfast_products::find(&self.scenario).filter(|_| !is_own()) {
-            let promises = Promise::ALL.map(|promise| promise.property("single-leader"));
-            let (property, lines): (Vec<_>, Vec<_>) =
-                self.property.into_iter().partition(|word| promises.contains(&word.as_str()));
-            let chosen = pasted_settings(product, &lines)?;
-            let mut wanted = Wanted::default();
-            (wanted.property, wanted.program) = (property.first().map(String::as_str), program());
-            (wanted.rounds, wanted.by_hand) = (self.rounds, self.by_hand);
-            return holdfast_servers::reenact(
-                &self.scenario,
-                product,
-                &chosen,
-                wanted,
-                &search,
-                out,
-            );
+        let families = families();
+        #[cfg(feature = "databases")]
+        if !crate::catalog::is_own()
+            && let Some(status) = self.on_servers(&families, out)?
+        {
+            return Ok(status);
         }
         let named = (self.scenario.as_str(), self.property.first().map(String::as_str));
         let (scenario, property) = super::explain::meant(&families, named, &self.limits)?;
@@ -120,7 +111,7 @@ impl Reenact {
         if self.by_hand {
             return Ok(Status::Fine);
         }
-        let is_seen = seen::tell(&history, statement, out)?;
+        let is_seen = tell(&history, statement, out)?;
         let again = format!("{} reenact {} {} --by-hand", program(), entry.name, statement.name);
         writeln!(
             out,
@@ -128,6 +119,21 @@ impl Reenact {
         )?;
         Ok(if is_seen { Status::Fine } else { Status::Truncated })
     }
+}
+
+/// Prints the violation of `statement` that the nodes' clients saw. Returns whether there was one.
+fn tell(history: &str, statement: &Statement, out: &mut dyn Write) -> Result<bool, Failure> {
+    let Statement { name, kind, .. } = *statement;
+    let (is_guarantee, is_liveness) = (kind == Kind::Guarantee, kind == Kind::Liveness);
+    let violated = Violated { name, is_guarantee, is_liveness };
+    if seen::tell(history, violated, out)? {
+        return Ok(true);
+    }
+    if seen::has_unsupported_command(history) {
+        let said = "nodes cannot reproduce this: they do not offer a command of the trace with these policies";
+        return Err(Failure::Usage(said.to_owned()));
+    }
+    Ok(seen::print_no_violation(history, violated, out)?)
 }
 
 /// Runs `node reenact`. Returns the clients' history, if the run was complete.
@@ -158,4 +164,30 @@ fn perform(
         return Ok(None);
     }
     fs::read_to_string(&history).map(Some).map_err(Failure::while_doing("reading the history"))
+}
+
+/// The same scenario, in which the writers ask replicas at which nodes behave like the model.
+/// `None` if that changes nothing.
+fn as_on_nodes(entry: &AnyScenario) -> Option<AnyScenario> {
+    let AnyCluster(cluster) = &entry.cluster;
+    let last = cluster.replicas().last()?.0;
+    let loses_a_machine = entry.environment.faults.permanent_crashes > 0;
+    let place = |client: u8, at| match (entry.family, at) {
+        // A tie between versions goes to the higher client, and nodes number theirs by replica.
+        ("leaderless", At::Any) => At::Replica(client.min(last)),
+        // A home's answer to a forwarded write arrives together with that write.
+        ("multi-leader-home-region", _) if loses_a_machine => At::Any,
+        (_, _) => at,
+    };
+    let clients = (0..).zip(entry.clients).map(|(id, client): (u8, _)| {
+        let script = client.script.iter().map(|step| match *step {
+            Step::Ask(write @ Ask::Write(..), at) => Step::Ask(write, place(id, at)),
+            other => other,
+        });
+        // The leak is bounded, because a process reenacts one scenario.
+        Client { script: Vec::leak(script.collect()), ..*client }
+    });
+    let clients = &*Vec::leak(clients.collect());
+    let cluster = AnyCluster(Cluster { clients, ..cluster.clone() });
+    (clients != entry.clients).then(|| entry.with_cluster(cluster))
 }

@@ -7,7 +7,7 @@ use clap::ValueEnum;
 use serde_json::Value;
 
 use super::Run;
-use crate::catalog::{Entry, Family};
+use crate::catalog::{AnyScenario, Family};
 use crate::change::{Locator, Sources};
 use crate::command::saved;
 use crate::error::Failure;
@@ -74,7 +74,7 @@ impl Run {
             )?;
         } else {
             let resources = self.limits.of_a_question();
-            let row = |(entry, judged): (&Entry, &Judged)| {
+            let row = |(entry, judged): (&AnyScenario, &Judged)| {
                 saved::of_generated(families, entry, judged, &resources)
             };
             write_results(

@@ -7,10 +7,10 @@ use std::{env, fs};
 use clap::Args;
 use holdfast_search::may_resume;
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::error::Failure;
 use crate::explore::{Checkpointing, Storage};
-use crate::units::duration;
+use holdfast_text::duration;
 
 #[derive(Args, Debug, Default)]
 pub(super) struct Storing {
@@ -36,7 +36,7 @@ pub(super) struct Storing {
 }
 
 impl Storing {
-    pub(super) fn storage(&self, scenarios: &[&Entry]) -> Result<Storage, Failure> {
+    pub(super) fn storage(&self, scenarios: &[&AnyScenario]) -> Result<Storage, Failure> {
         let checkpointing = self.checkpointing(scenarios)?;
         Ok(Storage {
             compressed: self.compressed,
@@ -47,7 +47,7 @@ impl Storing {
     }
 
     /// The plan for checkpoints, if they were asked for.
-    fn checkpointing(&self, wanted: &[&Entry]) -> Result<Option<Checkpointing>, Failure> {
+    fn checkpointing(&self, wanted: &[&AnyScenario]) -> Result<Option<Checkpointing>, Failure> {
         let folder = match (&self.checkpoint, &self.resume, self.checkpoint_every) {
             (Some(folder), _, _) | (None, Some(folder), _) => folder,
             (None, None, None) => return Ok(None),
@@ -78,13 +78,13 @@ impl Storing {
 }
 
 /// An identifier of the scenario's definition, the build and the version.
-fn identity(entry: &Entry) -> Result<String, Failure> {
+fn identity(entry: &AnyScenario) -> Result<String, Failure> {
     let build = env::current_exe().and_then(fs::read);
     let build = build.map_err(Failure::while_doing("reading the program to identify its build"))?;
     Ok(format!(
         "{} ({:08x}) by {} (build {:08x})",
         entry.name,
-        crc32fast::hash(entry.put_as.as_bytes()),
+        crc32fast::hash(entry.put_as().as_bytes()),
         env!("CARGO_PKG_VERSION"),
         crc32fast::hash(&build)
     ))

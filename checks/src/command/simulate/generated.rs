@@ -4,14 +4,15 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::time::Duration;
 
-use holdfast_family::generated::random::Options;
-use holdfast_family::runs::RandomRuns;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::generated::random::Options;
 
 use super::Simulate;
 use crate::catalog::{Family, family, is_own};
 use crate::change::{Locator, Sources};
 use crate::command::{Limits, saved};
 use crate::error::Failure;
+use crate::explore::cores;
 use crate::explore::{Supervisor, interrupt};
 use crate::explorer::open;
 use crate::outcome::differences::differences;
@@ -20,10 +21,9 @@ use crate::report::html::trace::Exhibit;
 use crate::report::random::undecided;
 use crate::report::{Remarks, in_full, width};
 use crate::run::stages::random::{RandomResult, Runs};
-use crate::schedule::cores;
-use crate::suggest::unknown;
-use crate::units::{seconds, thousands};
 use crate::verdict::Status;
+use holdfast_text::unknown;
+use holdfast_text::{seconds, thousands};
 
 /// The number of runs for each thread, after which it is the next protocol's turn.
 const BATCH: usize = 8;

@@ -7,13 +7,13 @@ use holdfast_cluster::{Environment, Verdict};
 use holdfast_contract::settings::GivenUp;
 
 use super::{escaped, tone_of, whole};
-use crate::catalog::{Entry, is_own, program};
+use crate::catalog::{AnyScenario, is_own, program};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::{Answer, Cell};
 use crate::report::Outcome;
 use crate::run::rows::why_open;
-use crate::units::thousands;
 use crate::verdict::{Kind, qualified, words};
+use holdfast_text::thousands;
 
 /// A cell, and what it rests on.
 pub(crate) struct Grounds<'a> {
@@ -23,7 +23,7 @@ pub(crate) struct Grounds<'a> {
     pub(crate) about: &'a str,
     pub(crate) cell: &'a Cell,
     /// The scenario of each trial, with its search unless the answer is recorded.
-    pub(crate) trials: Vec<(&'a Entry, Option<&'a Outcome<'a>>)>,
+    pub(crate) trials: Vec<(&'a AnyScenario, Option<&'a Outcome<'a>>)>,
 }
 
 /// The address of the page about a scenario and one of its properties.
@@ -102,7 +102,7 @@ fn caveat(limit: &GivenUp, address: Address<'_>) -> String {
 
 /// The theorem behind a cell that says *proved*, with its assumptions.
 fn theorem(Grounds { cell, trials, .. }: &Grounds<'_>) -> String {
-    let proved = trials.iter().flat_map(|(it, _)| &it.proved).filter(|it| it.0 == cell.property);
+    let proved = trials.iter().flat_map(|(it, _)| it.proved()).filter(|it| it.0 == cell.property);
     let mut theorems =
         Vec::from_iter(proved.map(|it| it.1).filter(|_| cell.answer == Answer::Proved));
     theorems.sort_by_key(|it| it.name);
@@ -126,7 +126,7 @@ fn theorem(Grounds { cell, trials, .. }: &Grounds<'_>) -> String {
 }
 
 fn trial(
-    (entry, outcome): (&Entry, Option<&Outcome<'_>>),
+    (entry, outcome): (&AnyScenario, Option<&Outcome<'_>>),
     property: &str,
     address: Address<'_>,
 ) -> String {
@@ -157,7 +157,7 @@ fn trial(
         ("Clients", escaped(&clients(entry.clients).join(". "))),
         ("Faults, at most", escaped(&faults(&entry.environment))),
         ("Network", escaped(network(entry.environment.network))),
-        ("Configuration", escaped(&configuration(&entry.settings))),
+        ("Configuration", escaped(&configuration(entry.settings()))),
     ];
     let lines = lines.map(|(name, text)| format!("<dt>{name}</dt><dd>{text}</dd>"));
     format!("<h3>{}</h3>\n<dl>{}</dl>\n", link(property, entry.question), lines.concat())

@@ -12,7 +12,7 @@ use holdfast_cluster::Verdict;
 use holdfast_text::escaped;
 
 use super::{Outcome, known_for};
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::designs::{Answer, Cell};
 use crate::explore::Trace;
 use crate::verdict::{Finding, Judged, Statement};
@@ -28,7 +28,12 @@ const SERVER_JS: &str = include_str!("server.js");
 
 /// A page about one trace of a scenario.
 #[must_use]
-pub fn page(entry: &Entry, statement: &Statement, found: Finding, trace: Option<&Trace>) -> String {
+pub fn page(
+    entry: &AnyScenario,
+    statement: &Statement,
+    found: Finding,
+    trace: Option<&Trace>,
+) -> String {
     let judged =
         Judged { statement: *statement, claimed: None, finding: found, trace: trace.cloned() };
     Exhibit::of(entry, vec![judged]).page(Source::File)

@@ -1,7 +1,7 @@
 //! The pages that the Explorer shows instead of the one that was asked for.
 
 use super::{SERVER_JS, escaped, whole};
-use crate::spelling::capitalised;
+use holdfast_text::capitalised;
 
 const LINKS: &str = "<p><a href=\"/designs\">Go to the start page</a></p>\n";
 

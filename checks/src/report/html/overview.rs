@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use super::{designs, escaped, scenario, tone, whole};
-use crate::catalog::{Entry, families};
+use crate::catalog::{AnyScenario, families};
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::filter::meant;
@@ -13,14 +13,14 @@ use crate::literature::sources;
 use crate::outcome::locate::Locate;
 use crate::report::Findings;
 use crate::report::{Outcome, count, known_for, states};
-use crate::units::thousands;
 use crate::verdict::{Finding, Statement, Status};
+use holdfast_text::thousands;
 
 const JS: &str = include_str!("report.js");
 
 /// A scenario in a list, with the answer to its question.
 struct Row<'a> {
-    entry: &'a Entry,
+    entry: &'a AnyScenario,
     statement: Statement,
     finding: Finding,
     differs: bool,
@@ -66,7 +66,7 @@ pub(crate) fn site_of(
 }
 
 /// The page that lists scenarios with their claims, for the Explorer.
-pub(crate) fn list(entries: &[&Entry]) -> String {
+pub(crate) fn list(entries: &[&AnyScenario]) -> String {
     let rows = entries.iter().map(|entry| {
         let (statement, claimed) = entry.claims[known_for(entry)];
         let (finding, page) = (Finding::Decided(claimed), format!("/?scenario={}", entry.name));

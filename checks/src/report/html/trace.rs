@@ -4,13 +4,13 @@
 use std::collections::{BTreeMap, btree_map};
 
 use holdfast_cluster::{Address, Arrow, Field, Film, Frame, Item, Story};
-use holdfast_family::invariants::served;
+use holdfast_scenarios::invariants::served;
 use holdfast_text::escaped;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{SERVER_JS, tone, whole};
-use crate::catalog::{Case, Entry, is_own};
+use crate::catalog::{AnyScenario, is_own};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::context;
 use crate::directions::reenacting;
@@ -29,7 +29,7 @@ const ON_NODES: &str = "On real nodes";
 /// A cluster as a page shows it, with what searches have found in it.
 #[derive(Clone)]
 pub(crate) struct Exhibit {
-    pub(crate) case: Case,
+    pub(crate) case: AnyScenario,
     pub(crate) question: String,
     /// Its configuration and faults, with a name for each line.
     pub(crate) situation: Vec<(&'static str, String)>,
@@ -64,11 +64,11 @@ impl Source<'_> {
 }
 
 impl Exhibit {
-    pub(crate) fn of(entry: &Entry, findings: Vec<Judged>) -> Self {
+    pub(crate) fn of(entry: &AnyScenario, findings: Vec<Judged>) -> Self {
         let property = findings.first().map_or("", |it| it.statement.name);
         let mut situation = context(entry.name, property);
         situation.extend([
-            ("Configuration", configuration(&entry.settings)),
+            ("Configuration", configuration(entry.settings())),
             ("Faults, at most", faults(&entry.environment)),
             ("Network", network(entry.environment.network).to_owned()),
             ("Clients", clients(entry.clients).join(". ")),
@@ -77,7 +77,7 @@ impl Exhibit {
         let violated = findings.first().filter(|it| it.finding.is_violation());
         let command = violated.and_then(|it| reenacting(entry, property, it.trace.as_ref()?));
         situation.extend(command.map(|it| (ON_NODES, it)));
-        Self { case: entry.case(), question: entry.question.to_owned(), situation, findings }
+        Self { case: entry.clone(), question: entry.question.to_owned(), situation, findings }
     }
 
     /// The path of the first finding.
@@ -103,14 +103,14 @@ impl Exhibit {
                 place.insert(case.cluster.film(&path).as_ref().map(film));
             }
         }
-        let properties = case.statements.iter().map(|statement| {
+        let properties = case.statements().map(|statement| {
             let served = served(statement.name).map(|it| format!(" {it}"));
             json!({
                 "name": statement.name,
                 "kind": kind(statement.kind),
                 "rule": rule(statement) + &served.unwrap_or_default(),
                 "harm": is_harm(&case, statement),
-                "added": !self.case.statements.contains(statement),
+                "added": !self.case.statements().any(|it| it == statement),
             })
         });
         let data = json!({
@@ -155,7 +155,7 @@ impl Exhibit {
 }
 
 /// A finding in `case`. Its path, if it has one, goes on to the harm.
-pub(crate) fn finding(case: &Case, judged: &Judged) -> Value {
+pub(crate) fn finding(case: &AnyScenario, judged: &Judged) -> Value {
     let Judged { statement, finding, trace, .. } = judged;
     let (trace, harm) = (trace.as_ref(), Harm::after(case, judged));
     json!({

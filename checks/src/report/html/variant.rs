@@ -176,7 +176,7 @@ fn cluster_file(variant: &Variant<'_>) -> String {
         return "<p>Nodes do not run these settings, because they keep all safeguards.</p>"
             .to_owned();
     }
-    match variant.cluster_file() {
+    match crate::cluster_file::of_variant(variant) {
         Ok(text) => format!(
             "<details><summary>The cluster file that runs these settings</summary><pre>{}</pre>\
              <p>Save it as <code>cluster.toml</code>, and make its key with \

@@ -12,7 +12,7 @@ use holdfast_cluster::designs::{PARTLY_WRITABLE, TRIALS, WRITABLE};
 
 use super::exploring::observed;
 use crate::catalog::variant::Variant;
-use crate::catalog::{Entry, Family, is_own};
+use crate::catalog::{AnyScenario, Family, is_own};
 use crate::designs::{Answer, COLUMNS, Cell, Column, Designs, Row, Tried};
 use crate::error::Failure;
 use crate::explore::Cause;
@@ -131,7 +131,7 @@ fn search(
 }
 
 /// The result of a search of `entry`. Several cells share a trial, so it is remembered.
-fn explored(entry: Entry, limits: &Limits, observer: &mut dyn Observer) -> Outcome<'static> {
+fn explored(entry: AnyScenario, limits: &Limits, observer: &mut dyn Observer) -> Outcome<'static> {
     type Slot = Arc<Mutex<Option<Outcome<'static>>>>;
     static KNOWN: Mutex<BTreeMap<&str, Slot>> = Mutex::new(BTreeMap::new());
     let slot = Arc::clone(

@@ -5,7 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use holdfast_cluster::Verdict;
 use holdfast_cluster::designs::{FRESH, WRITABLE};
-use holdfast_family::workloads::{Depth, count};
+use holdfast_scenarios::workloads::{Depth, count};
 
 use super::{finding, verdict};
 use crate::catalog::variant::Variant;

@@ -1,12 +1,12 @@
 //! Lets thousands of requests pile up behind one replica, with the sizes that nodes have.
 
-use holdfast_family::generated::random::{Backlog, BacklogFailure};
-use holdfast_family::progress::counting;
+use crate::progress::counting;
+use holdfast_scenarios::generated::random::{Backlog, BacklogFailure};
 
 use crate::explore::interrupt;
+use crate::explore::on_threads;
 use crate::outcome::differences::Gravity;
 use crate::run::plan::Plan;
-use crate::schedule::on_threads;
 use crate::verdict::Status;
 
 /// One run of one protocol.

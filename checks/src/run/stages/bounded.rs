@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::explore::{Cause, Ticket};
 use crate::outcome::Outcome;
 use crate::outcome::differences::Difference;
@@ -13,7 +13,7 @@ use crate::verdict::{Judgement, Status};
 /// Returns the outcome of each of `batch`, and whether it had over `most_states` states without
 /// having failed by then. The first violation of a property that is not in `told` is printed.
 pub(super) fn explore<'a>(
-    batch: &[&'a Entry],
+    batch: &[&'a AnyScenario],
     most_states: Option<usize>,
     told: Option<&mut BTreeSet<String>>,
     exploring: &Exploring<'_>,
@@ -30,7 +30,7 @@ pub(super) fn explore<'a>(
 
 /// Follows the searches of a batch while they run.
 struct Watch<'a> {
-    batch: &'a [&'a Entry],
+    batch: &'a [&'a AnyScenario],
     most_states: Option<usize>,
     exceeded: BTreeSet<usize>,
     /// The properties whose first violation was printed, if any are to be.

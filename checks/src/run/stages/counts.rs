@@ -11,17 +11,17 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use holdfast_cluster::{Kind, Tier};
-use holdfast_family::generated::SEPARATOR;
+use holdfast_scenarios::generated::SEPARATOR;
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::change::Sources;
 use crate::error::Failure;
 use crate::explore::{Exploration, Ticket};
 use crate::files;
 use crate::outcome::Outcome;
 use crate::run::stages::generated::{GeneratedResult, Loss};
-use crate::units::thousands;
 use crate::verdict::{Judgement, Status};
+use holdfast_text::thousands;
 
 const HEAD: &str = "# Scenario, states, deliveries of each kind of message, states of each replica. `--accept` rewrites a line that is off by half.\n\
 # For generated worlds: the covered combinations, and those with each feature.\n";
@@ -113,7 +113,7 @@ impl Counts {
 
     /// Notes how many states a search and each of its replicas had. Of two searches, the larger one
     /// counts.
-    pub(crate) fn observe(&mut self, entry: &Entry, ticket: &Ticket) {
+    pub(crate) fn observe(&mut self, entry: &AnyScenario, ticket: &Ticket) {
         let visited = self.visited.entry(entry.name).or_default();
         *visited = ticket.states().max(*visited);
         for (title, states) in ticket.replica_states() {
@@ -123,7 +123,7 @@ impl Counts {
         }
     }
 
-    fn count(&self, entry: &Entry, judgement: &Judgement) -> Count {
+    fn count(&self, entry: &AnyScenario, judgement: &Judgement) -> Count {
         let exploration @ Exploration { states, .. } = &judgement.exploration;
         let deliveries = exploration.coverage.iter().filter_map(|(kind, count)| match kind {
             Kind::Message(kind) if *count > 0 => Some(((*kind).to_owned(), *count)),
@@ -138,12 +138,12 @@ impl Counts {
 
     /// The expected number of states. A new quick scenario counts as 0, so that its author gets the
     /// result first.
-    pub(crate) fn expected(&self, entry: &Entry) -> usize {
+    pub(crate) fn expected(&self, entry: &AnyScenario) -> usize {
         let unknown = if entry.tier == Tier::Quick { 0 } else { usize::MAX };
         self.recorded.get(entry.name).map_or(unknown, |count| count.states)
     }
 
-    pub(crate) fn has_exploded(&self, entry: &Entry, states: usize) -> bool {
+    pub(crate) fn has_exploded(&self, entry: &AnyScenario, states: usize) -> bool {
         self.recorded
             .get(entry.name)
             .is_some_and(|count| states > FEW.max(count.states.saturating_mul(FACTOR)))
@@ -151,7 +151,7 @@ impl Counts {
 
     /// If the search has exploded, describes the growth and names the replica and the kind of
     /// message that have grown most.
-    pub(crate) fn explosion(&self, entry: &Entry, judgement: &Judgement) -> Option<String> {
+    pub(crate) fn explosion(&self, entry: &AnyScenario, judgement: &Judgement) -> Option<String> {
         let (before, now) = (self.recorded.get(entry.name)?, self.count(entry, judgement));
         let replica = most_multiplied(&before.replicas, &now.replicas)
             .filter(|_| !before.replicas.is_empty())
@@ -190,7 +190,7 @@ impl Counts {
         sources: &Sources,
         outcomes: &[Outcome<'_>],
         surveys: &mut [GeneratedResult],
-        all: Option<&[&Entry]>,
+        all: Option<&[&AnyScenario]>,
     ) -> Result<Option<String>, Failure> {
         let known = self.recorded.len();
         self.recorded

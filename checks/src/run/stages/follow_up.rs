@@ -35,9 +35,9 @@ pub(in crate::run) fn run<'a>(
     }
     for family in plan.delivering() {
         results.gaps.extend(plan.deliveries.gaps(family, &complete_stages(family, results)));
-        results
-            .excused
-            .extend(family.never_delivered.iter().map(|(it, _)| format!("{}: {it}", family.name)));
+        results.excused.extend(
+            family.omissions.never_delivered.iter().map(|(it, _)| format!("{}: {it}", family.name)),
+        );
     }
 }
 

@@ -4,21 +4,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use crate::progress::counting;
 use holdfast_cluster::{Tier, Verdict};
-use holdfast_family::generated::{Coverage, Generated, Plan, SEPARATOR};
-use holdfast_family::progress::counting;
+use holdfast_scenarios::generated::{Coverage, Generated, Plan, SEPARATOR};
 use serde::Serialize;
 
 use super::bounded;
-use crate::catalog::{Entry, Family};
+use crate::catalog::{AnyScenario, Family};
 use crate::explore::Storage;
+use crate::explore::on_threads;
 use crate::outcome::Outcome;
 use crate::outcome::locate::Locate;
 use crate::partition::Partition;
 use crate::run::deliveries::Deliveries;
 use crate::run::exploring::Exploring;
 use crate::run::plan;
-use crate::schedule::on_threads;
 use crate::verdict::Status;
 
 /// The results of the generated scenarios of one family and tier.
@@ -245,7 +245,7 @@ fn shrink(failed: &mut [Outcome<'static>], generated: &Generated, exploring: &Ex
 
 /// A scenario with one feature less than `world` that guarantees `property`, and breaks it.
 fn without_a_feature(
-    world: &Entry,
+    world: &AnyScenario,
     property: &str,
     generated: &Generated,
     exploring: &Exploring<'_>,
@@ -268,7 +268,7 @@ fn without_a_feature(
 }
 
 /// Leaks a failed scenario. The leak is bounded, because the process ends after its report.
-fn kept(world: Entry) -> &'static Entry {
+fn kept(world: AnyScenario) -> &'static AnyScenario {
     Box::leak(Box::new(world))
 }
 

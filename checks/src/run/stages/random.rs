@@ -4,20 +4,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use crate::progress::{announce, counting};
 use holdfast_cluster::Kind;
-use holdfast_family::generated::random::{Options, RunFailure};
-use holdfast_family::generated::{SEED, SEPARATOR};
-use holdfast_family::progress::{announce, counting};
-use holdfast_family::runs::RandomRuns;
+use holdfast_scenarios::catalog::runs::RandomRuns;
+use holdfast_scenarios::generated::random::{Options, RunFailure};
+use holdfast_scenarios::generated::{SEED, SEPARATOR};
 
 use crate::catalog::Family;
+use crate::explore::on_threads;
 use crate::explore::{End, Exploration, interrupt};
 use crate::outcome::Outcome;
 use crate::outcome::differences::Difference;
 use crate::partition::Partition;
 use crate::run::plan::Plan;
 use crate::run::stages::too_large::take;
-use crate::schedule::on_threads;
 use crate::verdict::Status;
 
 /// The random runs of one protocol.

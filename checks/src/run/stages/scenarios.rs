@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_cluster::designs::DESIGNS;
 
 use super::counts::Counts;
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
 use crate::change::Sources;
 use crate::explore::{Cause, End, Exploration, Ticket, interrupt};
 use crate::outcome::Outcome;
@@ -64,7 +64,7 @@ impl<'p, 'e> Scenarios<'p, 'e> {
         self.plan.scenarios.iter().map(|it| (it.name, self.part_of(it))).collect()
     }
 
-    fn part_of(&self, entry: &Entry) -> Part {
+    fn part_of(&self, entry: &AnyScenario) -> Part {
         if entry.section == DESIGNS {
             Part::Table
         } else if self.failed.contains(entry.name) || self.cost(entry) <= CHEAP * HEAD_START {
@@ -75,7 +75,7 @@ impl<'p, 'e> Scenarios<'p, 'e> {
     }
 
     /// The expected states of a scenario, or a fraction of them if it reaches an edited function.
-    fn cost(&self, entry: &Entry) -> usize {
+    fn cost(&self, entry: &AnyScenario) -> usize {
         let factor = if self.plan.reaching.contains(entry.name) { 1 } else { HEAD_START };
         self.counts.expected(entry).saturating_mul(factor)
     }
@@ -170,7 +170,7 @@ fn has_seen_more(again: &Judgement, first: &Judgement) -> bool {
 /// An observer that only notes the states of replicas.
 struct Counting<'a> {
     counts: &'a mut Counts,
-    entries: &'a [&'a Entry],
+    entries: &'a [&'a AnyScenario],
 }
 
 impl Observer for Counting<'_> {
@@ -183,7 +183,7 @@ impl Observer for Counting<'_> {
 struct News<'a, 'p, 'e> {
     stage: &'a mut Scenarios<'p, 'e>,
     /// The scenarios of the current jobs.
-    entries: Vec<&'e Entry>,
+    entries: Vec<&'e AnyScenario>,
     /// The time that each scenario gets for now, and those that have needed more.
     moment: Option<Duration>,
     set_aside: BTreeSet<&'static str>,

@@ -4,11 +4,12 @@
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
+use crate::progress::counting;
 use holdfast_cluster::{Tier, Verdict};
-use holdfast_family::progress::counting;
 use holdfast_space::explore::Reductions;
 
-use crate::catalog::{Entry, Family};
+use crate::catalog::{AnyScenario, Family};
+use crate::explore::on_threads;
 use crate::explore::{Exploration, SearchOptions, Sought, Supervisor, Trace};
 use crate::outcome::Outcome;
 use crate::outcome::differences::{Difference, Gravity, has_harm};
@@ -18,9 +19,8 @@ use crate::run::exploring::Exploring;
 use crate::run::gaps::Deliverer;
 use crate::run::plan::Plan;
 use crate::run::stages::too_large::{harm_of, take};
-use crate::schedule::on_threads;
 use crate::verdict::{Judgement, Statement, Status};
-use crate::walks::{EVERYWHERE, Gait, Place, walk};
+use crate::walks::{EVERYWHERE, Gait, walk};
 
 /// The results of one family's single-replica check, which stops when a scenario has a serious
 /// failure or ends early.
@@ -120,7 +120,7 @@ fn explore(
     let resources = limits.resources(worlds.iter().map(|world| world.tier), false);
     let (supervisor, last) = (Supervisor::new(resources.memory), AtomicUsize::new(usize::MAX));
     let traffic = deliveries.traffic(family.name, Deliverer::SingleReplica);
-    let search = |world: &Entry| {
+    let search = |world: &AnyScenario| {
         let holding = (0..world.claims.len()).filter(|it| world.claims[*it].1 == Verdict::Holds);
         let (sought, ticket) =
             (Sought::Any(holding.collect()), supervisor.watch(limits.time(world.tier)));
@@ -177,19 +177,19 @@ fn explore(
     (isolated.worlds > 0 || isolated.random_steps > 0).then_some(isolated)
 }
 
-fn ends_the_check(world: &Entry, judgement: &Judgement) -> bool {
+fn ends_the_check(world: &AnyScenario, judgement: &Judgement) -> bool {
     judgement.truncated().is_some() || has_harm(world, judgement)
 }
 
 /// Takes `steps` random steps in each of `worlds`, and adds the results to `isolated`. The runs can
 /// fail, but they verify nothing.
 fn try_at_random(
-    worlds: &[Entry],
+    worlds: &[AnyScenario],
     steps: u64,
     (supervisor, threads): (&Supervisor, usize),
     isolated: &mut SingleReplicaResult,
 ) {
-    let run = |world: &Entry| {
+    let run = |world: &AnyScenario| {
         let ticket = supervisor.watch(Duration::MAX);
         let walked = world.cluster.walk_guided(steps, &ticket);
         let (generated, time) = (Some(walked.steps as usize), ticket.elapsed());
@@ -210,8 +210,11 @@ fn try_at_random(
 }
 
 /// Explores `world`. A search ends at its first violation, so if that is only a postcondition,
-/// [`Entry::relaxed`] is explored too.
-fn explore_one(world: &Entry, search: impl Fn(&Entry) -> Judgement) -> Vec<(Entry, Judgement)> {
+/// [`AnyScenario::relaxed`] is explored too.
+fn explore_one(
+    world: &AnyScenario,
+    search: impl Fn(&AnyScenario) -> Judgement,
+) -> Vec<(AnyScenario, Judgement)> {
     let judgement = search(world);
     let gravity = Difference::gravest(world, &judgement).map(|it| it.gravity);
     let relaxed = (gravity == Some(Gravity::Check)).then(|| world.relaxed()).flatten();
@@ -228,18 +231,17 @@ fn in_a_whole_cluster(family: &Family, difference: &Difference<'_>, limits: &Lim
     // To find a panic, search for any property.
     let property =
         difference.judged.map_or(difference.entry.claims[0].0.name, |it| it.statement.name);
-    let holds = |entry: &Entry| {
+    let holds = |entry: &AnyScenario| {
         entry.claims.iter().any(|(what, claim)| (what.name, *claim) == (property, Verdict::Holds))
     };
     let long = family.generated().map(|it| it.walked_judging(property)).unwrap_or_default();
     // Skip postconditions, whose failure would not confirm that a step leaves the proof.
-    let to_walk = |entry: &Entry| match difference.gravity {
-        Gravity::Proof => entry.relaxed().map(|it| it.case()),
-        _ => Some(entry.case()),
+    let to_walk = |entry: &AnyScenario| match difference.gravity {
+        Gravity::Proof => entry.relaxed(),
+        _ => Some(entry.clone()),
     };
     let cases: Vec<_> =
         long.iter().chain(family.entries()).filter(|it| holds(it)).filter_map(to_walk).collect();
-    let places: Vec<Place<'_>> = cases.iter().map(|case| case.place()).collect();
     let resources = limits.of_a_question();
     let supervisor = Supervisor::new(resources.memory);
     let (ticket, mut count, mut runs) = (supervisor.watch(WALKING), 0, Vec::new());
@@ -247,7 +249,7 @@ fn in_a_whole_cluster(family: &Family, difference: &Difference<'_>, limits: &Lim
         let gait =
             Gait { steps: LONGEST_WALK, seed: round << 32, threads: resources.threads as u64 };
         let mut walks =
-            walk(&places, gait, |it: &Statement| it.name == property, EVERYWHERE, &ticket);
+            walk(&cases, gait, |it: &Statement| it.name == property, EVERYWHERE, &ticket);
         count += walks.count;
         runs.extend(match difference.judged {
             Some(_) => {
@@ -258,7 +260,7 @@ fn in_a_whole_cluster(family: &Family, difference: &Difference<'_>, limits: &Lim
     }
     let found =
         runs.into_iter().min_by_key(|(.., trace)| trace.steps()).map(|(at, property, trace)| {
-            let shorter = property.and_then(|it| shortest(places[at], it, &trace, &supervisor));
+            let shorter = property.and_then(|it| shortest(&cases[at], it, &trace, &supervisor));
             (cases[at].name, shorter.filter(|it| it.steps() < trace.steps()).unwrap_or(trace))
         });
     WholeRun { failed: difference.entry.name, walks: count, found }
@@ -267,12 +269,12 @@ fn in_a_whole_cluster(family: &Family, difference: &Difference<'_>, limits: &Lim
 /// The shortest trace to a violation of `property` with only the requests and faults that `trace`
 /// uses, if it is found in time.
 fn shortest(
-    place: Place<'_>,
+    place: &AnyScenario,
     property: usize,
     trace: &Trace,
     supervisor: &Supervisor,
 ) -> Option<Trace> {
     let shrunk = place.cluster.shrunk(&trace.path)?;
     let (sought, ticket) = (Sought::Nearest(vec![property]), supervisor.watch(SHORTENING));
-    shrunk.cluster.explore(&sought, SearchOptions::default(), &ticket).traces.swap_remove(property)
+    shrunk.explore(&sought, SearchOptions::default(), &ticket).traces.swap_remove(property)
 }

@@ -1,12 +1,12 @@
 //! Repeats searches with Stateright's own checker, and compares the verdicts.
 
+use crate::progress::counting;
 use holdfast_cluster::designs::DESIGNS;
-use holdfast_family::progress::counting;
 
+use crate::explore::on_threads;
 use crate::explore::{End, Engine, SearchOptions, Sought, Supervisor};
 use crate::outcome::Outcome;
 use crate::resources::Limits;
-use crate::schedule::on_threads;
 use crate::verdict::{Finding, Kind, Status};
 
 /// The most states of a scenario that every run repeats. Stateright takes a calm period in each.

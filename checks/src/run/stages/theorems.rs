@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_family::progress::counting;
+use crate::progress::counting;
 use holdfast_prove::induction::{Answer, Obligation, POSSIBLE};
 use holdfast_prove::refinement::Refinement;
 use holdfast_prove::theorem::{Proof, Theorem};
@@ -102,7 +102,7 @@ impl TheoremResult {
 /// a whole, and those that its scenarios cite.
 pub(crate) fn relied_on(plan: &Plan<'_>) -> Vec<TheoremResult> {
     let cited: BTreeSet<_> =
-        plan.scenarios.iter().flat_map(|it| &it.proved).map(|(_, it)| it.name).collect();
+        plan.scenarios.iter().flat_map(|it| it.proved()).map(|(_, it)| it.name).collect();
     let all = plan.covered().into_iter().flat_map(|of| of.theorems.iter().map(|it| (of.name, *it)));
     all.filter(|(family, it)| plan.needs_all_theorems(family) || cited.contains(it.name))
         .filter(|(_, theorem)| plan.options.partition.is_none_or(|it| it.has(theorem.name)))
@@ -140,11 +140,10 @@ pub(crate) fn untied(family: &Family, theorems: &[&Theorem]) -> Vec<&'static str
     let entries =
         family.entries().cloned().chain(std::iter::once_with(|| family.alone()).flatten());
     for entry in entries.take_while(|_| untied().next().is_some()) {
-        if let Some(cluster) =
-            entry.cluster.any().filter(|it| it.0.properties.iter().any(|it| it.is_refinement()))
-            && tried.insert(format!("{:?}", cluster.0.protocol))
+        if entry.properties.iter().any(|it| it.is_refinement())
+            && tried.insert(format!("{:?}", entry.protocol))
         {
-            cluster.exercise();
+            entry.cluster.exercise();
         }
     }
     untied().collect()

@@ -11,20 +11,20 @@ use holdfast_cluster::Verdict;
 use holdfast_cluster::calm::{MAKES_PROGRESS, REPLICAS_RECOVER};
 use holdfast_search::silence::message;
 
-use crate::catalog::Entry;
+use crate::catalog::AnyScenario;
+use crate::explore::on_threads;
 use crate::explore::{
-    Cause, End, Guided, Reductions, SearchOptions, Shrunk, Sought, Strategy, Supervisor, Ticket,
-    Trace, Walked, interrupt, silently,
+    AnyCluster, Cause, End, Guided, Reductions, SearchOptions, Sought, Strategy, Supervisor,
+    Ticket, Trace, Walked, interrupt, silently,
 };
 use crate::outcome::Outcome;
 use crate::resources::Limits;
-use crate::schedule::on_threads;
 use crate::verdict::{Finding, Judged, Judgement, Status};
 
 /// What was done instead of finishing a scenario.
 #[derive(Clone, Debug)]
 pub(crate) struct Fallback<'a> {
-    pub(crate) entry: &'a Entry,
+    pub(crate) entry: &'a AnyScenario,
     /// The number of states that its search had visited.
     pub(crate) states: usize,
     /// The largest reduced version of the scenario that was explored completely.
@@ -38,7 +38,7 @@ pub(crate) struct Fallback<'a> {
 /// A scenario with fewer faults or requests, and its results.
 #[derive(Debug)]
 pub(crate) struct Smaller {
-    pub(crate) bounds: Shrunk,
+    pub(crate) bounds: AnyCluster,
     pub(crate) judgement: Judgement,
 }
 
@@ -117,18 +117,18 @@ pub(crate) fn harm_of(walked: Walked) -> impl Iterator<Item = Harm> {
 /// Explores the smaller versions of `entry` from the smallest up, until one is too large or fails.
 /// Returns the last one that finished or failed, with its failures.
 fn largest_finished(
-    entry: &Entry,
+    entry: &AnyScenario,
     reductions: Reductions,
     supervisor: &Supervisor,
     time: Duration,
 ) -> (Option<Smaller>, Vec<Harm>) {
-    let versions: Vec<Shrunk> =
-        successors(entry.cluster.smaller(), |it| it.cluster.smaller()).collect();
+    let versions: Vec<AnyCluster> =
+        successors(entry.cluster.smaller(), AnyCluster::smaller).collect();
     let mut largest = None;
     for bounds in versions.into_iter().rev().take_while(|_| !interrupt::is_raised()) {
         let ticket = supervisor.watch(time);
         let explored =
-            bounds.cluster.explore(&Sought::Everything, SearchOptions::with(reductions), &ticket);
+            bounds.explore(&Sought::Everything, SearchOptions::with(reductions), &ticket);
         let smaller = Smaller { bounds, judgement: entry.judgement(explored) };
         let harm: Vec<_> = confirmed(entry, &smaller).collect();
         if !harm.is_empty() {
@@ -148,7 +148,7 @@ fn largest_finished(
 /// The failures of `smaller` that also occur at the full bounds. A violation that needs an
 /// exhausted fault budget does not.
 fn confirmed<'a>(
-    entry: &'a Entry,
+    entry: &'a AnyScenario,
     Smaller { bounds, judgement }: &'a Smaller,
 ) -> impl Iterator<Item = Harm> {
     let promised = judgement.judged.iter().enumerate().filter(|(_, it)| is_promised(it));
@@ -180,14 +180,16 @@ fn walk(outcome: &Outcome<'_>, supervisor: &Supervisor, time: Duration) -> Walke
 }
 
 /// The findings of the guided search, or the message of a property's panic.
-fn guide(entry: &Entry, ticket: &Ticket) -> Result<Vec<Harm>, String> {
+fn guide(entry: &AnyScenario, ticket: &Ticket) -> Result<Vec<Harm>, String> {
     let search = || {
-        entry.cluster.any().map(|it| {
-            Guided::new(it, Strategy::ALL, 1).advance(GUIDED_STEPS, &entry.promised(), ticket)
-        })
+        Guided::new(&entry.cluster, Strategy::ALL, 1).advance(
+            GUIDED_STEPS,
+            &entry.promised(),
+            ticket,
+        )
     };
     let walked = silently(|| catch_unwind(AssertUnwindSafe(search))).map_err(|it| message(&*it))?;
-    Ok(walked.into_iter().flat_map(harm_of).collect())
+    Ok(harm_of(walked).collect())
 }
 
 /// Whether it is a safety property that is claimed to hold.
@@ -217,7 +219,7 @@ mod tests {
     use crate::explore::Exploration;
 
     /// A scenario with a known counterexample, but with the claim that its properties hold.
-    fn overclaimed() -> Entry {
+    fn overclaimed() -> AnyScenario {
         let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
         for (_, claim) in entry.claims.iter_mut().filter(|(it, _)| it.kind.is_safety()) {
             *claim = Verdict::Holds;
@@ -232,7 +234,7 @@ mod tests {
             limited.chain(clients.iter().map(|it| it.script.len())).sum::<usize>()
         };
         let entry = overclaimed();
-        let versions = successors(entry.cluster.smaller(), |it| it.cluster.smaller());
+        let versions = successors(entry.cluster.smaller(), AnyCluster::smaller);
         let sizes: Vec<_> = versions.map(|it| size(it.environment.faults, it.clients)).collect();
         let whole = size(entry.environment.faults, entry.clients);
         assert_eq!(sizes, Vec::from_iter((1..whole).rev()));
@@ -268,7 +270,6 @@ mod tests {
         let path = &judgement.judged[at].trace.as_ref().expect("a violation has a trace").path;
         let bounds = entry.cluster.shrunk(path).expect("it has that path");
         let shrunk = bounds
-            .cluster
             .explore(&Sought::Everything, SearchOptions::default(), &ticket)
             .traces
             .swap_remove(at);

@@ -11,10 +11,10 @@ use std::fmt;
 
 use holdfast_cluster::{FaultBudget, Subject, Verdict};
 
+use crate::explore::on_threads;
 use crate::explore::{End, SearchOptions, Sought, Supervisor, Ticket};
 use crate::outcome::Outcome;
 use crate::resources::Limits;
-use crate::schedule::on_threads;
 use crate::verdict::{Finding, Judged};
 
 /// A property that is claimed to be violated, but holds within the bounds of its scenario.
@@ -106,9 +106,10 @@ fn seek_in(
     let (mut found, mut finished, budgets) = (Vec::new(), 0, larger(own));
     let mut was_cut_short = false;
     for faults in &budgets {
-        let Some(cluster) = entry.cluster.with_faults(*faults).filter(|_| !open.is_empty()) else {
+        if open.is_empty() {
             break;
-        };
+        }
+        let cluster = entry.cluster.with_faults(*faults);
         let ticket = supervisor.watch(limits.time(entry.tier));
         ticket.limit_states(MOST_STATES);
         let sought = Sought::Nearest(open.clone());
@@ -118,10 +119,9 @@ fn seek_in(
         let returned = open.extract_if(.., |at| explored.traces[*at].is_some());
         found.extend(returned.map(|at| vanished(at, Beyond::Violated(calls(own, *faults)))));
     }
-    let is_about_rest = |at: &usize| entry.subjects[*at] == Subject::Rest;
-    if open.iter().any(is_about_rest)
-        && let Some(cluster) = entry.cluster.coming_to_rest()
-    {
+    let is_about_rest = |at: &usize| entry.properties[*at].subject() == Subject::Rest;
+    if open.iter().any(is_about_rest) {
+        let cluster = entry.cluster.coming_to_rest();
         let ticket = supervisor.watch(limits.time(entry.tier));
         let explored = cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
         was_cut_short |= ended_early(&explored.end, &ticket);
@@ -176,8 +176,9 @@ mod tests {
     /// What larger bounds show if a scenario keeps its claims, but its budget is cut.
     fn after_cutting(name: &str, cut: fn(&mut FaultBudget)) -> Vec<Vanished> {
         let mut entry = find(&families(), name).expect("a scenario").clone();
-        cut(&mut entry.environment.faults);
-        entry.cluster = entry.cluster.with_faults(entry.environment.faults).expect("a cluster");
+        let mut faults = entry.environment.faults;
+        cut(&mut faults);
+        entry.cluster = entry.cluster.with_faults(faults);
         let limits = Limits::default();
         seek(&crate::scenarios::explore(vec![&entry], &limits, false), &limits)
     }

@@ -3,8 +3,8 @@
 use holdfast_cluster::Tier;
 
 use crate::error::Failure;
+use crate::explore::on_threads;
 use crate::run::plan::{Owner, Plan};
-use crate::schedule::on_threads;
 pub(crate) use crate::vectors::diff::BehaviourDiff;
 use crate::vectors::{FOLDER, SPECIFIED};
 

@@ -1,11 +1,11 @@
 //! Lets each design of the table face every small workload, and longer ones after a change.
 
 use holdfast_cluster::Tier;
-use holdfast_family::workloads::{Depth, count};
+use holdfast_scenarios::workloads::{Depth, count};
 
 use super::bounded;
 use crate::catalog::variant::Variant;
-use crate::catalog::{Entry, Family};
+use crate::catalog::{AnyScenario, Family};
 use crate::error::Failure;
 use crate::explore::Storage;
 use crate::outcome::Outcome;
@@ -70,7 +70,7 @@ pub(crate) fn run(
 }
 
 /// The scenarios of all designs of `family`, the cheapest first.
-fn scenarios(family: &Family, depth: Depth) -> Result<Vec<Entry>, Failure> {
+fn scenarios(family: &Family, depth: Depth) -> Result<Vec<AnyScenario>, Failure> {
     let mut all = Vec::new();
     for design in &family.designs {
         let variant = Variant::new(family, design, std::iter::empty())?;
@@ -78,7 +78,8 @@ fn scenarios(family: &Family, depth: Depth) -> Result<Vec<Entry>, Failure> {
     }
     all.sort_by_key(|(rank, _)| *rank);
     let tier = if depth == Depth::Thorough { Tier::Thorough } else { Tier::Quick };
-    Ok(all.into_iter().map(|(_, entry)| Entry { tier, ..entry }).collect())
+    all.iter_mut().for_each(|(_, scenario)| scenario.tier = tier);
+    Ok(all.into_iter().map(|(_, scenario)| scenario).collect())
 }
 
 /// Explores the workloads of one design of a user's protocol. The design claims nothing, so a
@@ -107,7 +108,7 @@ pub(crate) const fn is_too_large(outcome: &Outcome<'_>) -> bool {
 
 fn explore(
     family: &Family,
-    scenarios: Vec<Entry>,
+    scenarios: Vec<AnyScenario>,
     (depth, most_states): (Depth, Option<usize>),
     exploring: &Exploring<'_>,
 ) -> WorkloadResult {
@@ -136,7 +137,7 @@ fn explore(
 }
 
 /// The number of requests that may be updates.
-fn updates(entry: &Entry) -> usize {
+fn updates(entry: &AnyScenario) -> usize {
     let steps = entry.clients.iter().flat_map(|it| it.script);
     steps.filter(|step| step.asks().iter().any(|it| it.operation().is_update())).count()
 }

@@ -5,7 +5,6 @@
 
 use std::time::Duration;
 
-use holdfast_models::consistency::{History, OperationId};
 use holdfast_models::vocabulary::{
     Key, Only, Operation, Outcome, Refusal, ReplicaId, Timed, Timestamp, Token, Until, Value,
 };
@@ -14,6 +13,7 @@ use holdfast_node::config::Limits;
 use holdfast_node::moment::Moment;
 use holdfast_node::random::Random;
 use holdfast_node::redis::Response;
+use holdfast_reference::consistency::{History, OperationId};
 use holdfast_reference::{Consistency, Freshness, Reference, Verdict};
 
 use super::session::Link;

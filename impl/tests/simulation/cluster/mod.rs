@@ -13,13 +13,13 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use holdfast_models::consistency::History;
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply, Request};
 use holdfast_node::config::Cluster;
 use holdfast_node::moment::Moment;
 use holdfast_node::random::Random;
 use holdfast_node::submission::Submission;
 use holdfast_node::time;
+use holdfast_reference::consistency::History;
 
 use super::client::{Client, Step};
 use super::plan::Plan;

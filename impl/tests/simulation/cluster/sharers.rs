@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use holdfast_models::consistency::History;
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId, Value};
 use holdfast_node::config::Limits;
 use holdfast_node::random::Random;
 use holdfast_node::redis::Response;
+use holdfast_reference::consistency::History;
 use holdfast_reference::{Reference, Verdict, missing_sibling};
 
 use super::session::Link;

@@ -4,8 +4,8 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use holdfast_contract::consistency::Record;
 use holdfast_contract::vocabulary::{Operation, Outcome};
+use holdfast_reference::consistency::Record;
 use serde::de::DeserializeOwned;
 
 /// What a client has asked and heard so far.

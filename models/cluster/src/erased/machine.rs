@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use super::typed_views::{Places, typed_input};
-use super::{AnyMessage, AnyTimer, AnyValue, Erased, Stepped};
+use super::{AnyMessage, AnyTimer, AnyValue, Erased, Stepped, erased_properties};
 use crate::model::shared::digest;
 use crate::{
-    Cluster, Conditions, Description, Environment, Judge, Kind, Narrate, Past, Property, View,
+    Client, Conditions, Description, Environment, Judge, Kind, Narrate, Past, Property, View,
     Violation,
 };
 use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, Readings};
@@ -25,6 +25,7 @@ pub(super) trait Machine: Send + Sync {
     fn print(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
     fn has_renamer(&self) -> bool;
     fn renamed(&self, by: &Renaming) -> Erased;
+    fn replaced(&self, protocol: &dyn Any) -> Erased;
 
     fn purpose(&self, timer: AnyTimer) -> Purpose;
     fn start(&self, me: ReplicaId, durable: Option<&AnyValue>, now: Timestamp) -> Stepped;
@@ -35,20 +36,28 @@ pub(super) trait Machine: Send + Sync {
         now: Readings,
         input: &Input<Erased>,
     ) -> Stepped;
+    fn step_unhashed(
+        &self,
+        me: ReplicaId,
+        replica: &mut AnyValue,
+        now: Readings,
+        input: &Input<Erased>,
+    ) -> Effects<Erased>;
     fn doubting(&self, durable: &AnyValue, is_short: bool, nonce: u64) -> Option<AnyValue>;
     fn half_saved(&self, earlier: &AnyValue, later: &AnyValue) -> Option<AnyValue>;
     fn is_obsolete(&self, message: &AnyMessage, from: ReplicaId, receiver: &AnyValue) -> bool;
     fn synced(&self, durable: &AnyValue) -> Option<AnyMessage>;
     fn ignored_messages_stay(&self) -> bool;
 
-    /// Whether property `index` is true of a state.
-    fn holds(&self, index: usize, view: &View<'_, Erased>) -> bool;
-    /// Whether property `index` is true of a step.
-    fn keeps(&self, index: usize, before: &View<'_, Erased>, after: &View<'_, Erased>) -> bool;
+    /// Whether the property that `view` was made for is true of its state.
+    fn holds(&self, view: &View<'_, Erased>) -> bool;
+    /// Whether the property that `after` was made for is true of a step.
+    fn keeps(&self, before: &View<'_, Erased>, after: &View<'_, Erased>) -> bool;
 
     fn is_restatement(&self, property: &str) -> bool;
-    fn guaranteed(&self, under: &Conditions) -> Cluster<Erased>;
-    fn shared_invariants(&self) -> Cluster<Erased>;
+    fn guaranteed(&self, under: &Conditions) -> Vec<Property<Erased>>;
+    fn shared_invariants(&self) -> Vec<Property<Erased>>;
+    fn patient(&self, environment: Environment, clients: &[Client]) -> Environment;
     fn overwrite(&self) -> Option<&'static str>;
     fn is_black_box(&self) -> bool;
     fn in_place(&self) -> Erased;
@@ -71,10 +80,13 @@ pub(super) trait Machine: Send + Sync {
     fn staleness(&self, view: &View<'_, Erased>, replica: ReplicaId) -> String;
 }
 
-/// A protocol with its properties.
 pub(super) struct Typed<P: Narrate> {
     pub(super) protocol: P,
-    pub(super) properties: Vec<Property<P>>,
+}
+
+fn judge<P: Narrate>(view: &View<'_, Erased>) -> Judge<P> {
+    let typed = view.typed_judge().and_then(|it| it.downcast_ref());
+    *typed.expect("the view was made for a property of this protocol")
 }
 
 impl<P: Narrate> Machine for Typed<P> {
@@ -100,7 +112,11 @@ impl<P: Narrate> Machine for Typed<P> {
 
     fn renamed(&self, by: &Renaming) -> Erased {
         let renamed = (super::value::renamer::<P>().configuration)(&self.protocol, by);
-        Erased::of(renamed, self.properties.clone())
+        Erased::of(renamed)
+    }
+
+    fn replaced(&self, protocol: &dyn Any) -> Erased {
+        Erased::of(protocol.downcast_ref::<P>().expect("it is the same protocol").clone())
     }
 
     fn purpose(&self, timer: AnyTimer) -> Purpose {
@@ -110,7 +126,10 @@ impl<P: Narrate> Machine for Typed<P> {
     fn start(&self, me: ReplicaId, durable: Option<&AnyValue>, now: Timestamp) -> Stepped {
         let mut effects = Effects::none();
         let replica = self.protocol.start(me, durable.map(AnyValue::typed), now, &mut effects);
-        Stepped { replica: AnyValue::replica::<P>(replica), effects: erased(effects) }
+        Stepped {
+            replica: AnyValue::replica::<P>(replica),
+            effects: erased(effects, AnyValue::durable::<P>),
+        }
     }
 
     fn step(
@@ -125,7 +144,19 @@ impl<P: Narrate> Machine for Typed<P> {
         self.protocol.step_at(me, &mut after, now, typed_input(input), &mut effects);
         let replica =
             if after == *before { replica.clone() } else { AnyValue::replica::<P>(after) };
-        Stepped { replica, effects: erased(effects) }
+        Stepped { replica, effects: erased(effects, AnyValue::durable::<P>) }
+    }
+
+    fn step_unhashed(
+        &self,
+        me: ReplicaId,
+        replica: &mut AnyValue,
+        now: Readings,
+        input: &Input<Erased>,
+    ) -> Effects<Erased> {
+        let mut effects = Effects::none();
+        self.protocol.step_at(me, replica.typed_mut(), now, typed_input(input), &mut effects);
+        erased(effects, AnyValue::unhashed_durable::<P>)
     }
 
     fn doubting(&self, durable: &AnyValue, is_short: bool, nonce: u64) -> Option<AnyValue> {
@@ -148,8 +179,8 @@ impl<P: Narrate> Machine for Typed<P> {
         self.protocol.ignored_messages_stay()
     }
 
-    fn holds(&self, index: usize, view: &View<'_, Erased>) -> bool {
-        match self.properties[index].judge {
+    fn holds(&self, view: &View<'_, Erased>) -> bool {
+        match judge::<P>(view) {
             Judge::Invariant(is_true)
             | Judge::Witness(is_true)
             | Judge::Eventually(is_true)
@@ -162,8 +193,8 @@ impl<P: Narrate> Machine for Typed<P> {
         }
     }
 
-    fn keeps(&self, index: usize, before: &View<'_, Erased>, after: &View<'_, Erased>) -> bool {
-        let Judge::Transition(keeps) = self.properties[index].judge else {
+    fn keeps(&self, before: &View<'_, Erased>, after: &View<'_, Erased>) -> bool {
+        let Judge::Transition(keeps) = judge::<P>(after) else {
             unreachable!("only a transition invariant checks steps")
         };
         let protocol = &self.protocol;
@@ -177,35 +208,19 @@ impl<P: Narrate> Machine for Typed<P> {
         P::RESTATEMENTS.iter().any(|it| it.name == property)
     }
 
-    fn guaranteed(&self, under: &Conditions) -> Cluster<Erased> {
+    fn guaranteed(&self, under: &Conditions) -> Vec<Property<Erased>> {
         let made = P::PROMISES.iter().filter(|it| it.is_made(&self.protocol, under));
-        let properties = made.flat_map(|it| it.properties).copied().collect();
-        let (protocol, Conditions { environment, clients, .. }) = (self.protocol.clone(), under);
-        Cluster {
-            protocol,
-            environment: *environment,
-            clients,
-            properties,
-            stop: Default::default(),
-        }
-        .erased()
+        made.flat_map(|it| erased_properties(it.properties)).collect()
     }
 
-    fn shared_invariants(&self) -> Cluster<Erased> {
-        Cluster {
-            protocol: self.protocol.clone(),
-            environment: Environment::CALM,
-            clients: &[],
-            properties: [
-                &self.properties,
-                P::SHARED_INVARIANTS,
-                P::SHARED_LIVENESS.as_slice(),
-                P::OVERWRITE.as_slice(),
-            ]
-            .concat(),
-            stop: Default::default(),
-        }
-        .erased()
+    fn shared_invariants(&self) -> Vec<Property<Erased>> {
+        let (liveness, overwrite) = (&const { P::SHARED_LIVENESS }, &const { P::OVERWRITE });
+        let all = [P::SHARED_INVARIANTS, liveness.as_slice(), overwrite.as_slice()];
+        all.into_iter().flat_map(erased_properties).collect()
+    }
+
+    fn patient(&self, environment: Environment, clients: &[Client]) -> Environment {
+        self.protocol.patient(environment, clients)
     }
 
     fn overwrite(&self) -> Option<&'static str> {
@@ -217,7 +232,7 @@ impl<P: Narrate> Machine for Typed<P> {
     }
 
     fn in_place(&self) -> Erased {
-        Erased::of(self.protocol.in_place(), self.properties.clone())
+        Erased::of(self.protocol.in_place())
     }
 
     fn kinds(&self) -> Vec<Kind> {
@@ -274,10 +289,9 @@ impl<P: Narrate> Machine for Typed<P> {
     }
 }
 
-fn erased<P: Narrate>(effects: Effects<P>) -> Effects<Erased> {
+fn erased<P: Narrate>(effects: Effects<P>, disk: fn(P::Durable) -> AnyValue) -> Effects<Erased> {
     let Effects { persist, send, reply, arm } = effects;
-    let erase =
-        |Persist { durable, sync }| Persist { durable: AnyValue::durable::<P>(durable), sync };
+    let erase = |Persist { durable, sync }| Persist { durable: disk(durable), sync };
     Effects {
         persist: persist.map(erase),
         send: send.into_iter().map(|(to, message)| (to, AnyMessage::of::<P>(message))).collect(),

@@ -29,9 +29,16 @@ impl<P: Narrate> Peers<Erased> for Typed<P> {
 }
 
 impl Erased {
-    /// The same protocol, whose type is `P`, of which only `me` runs.
-    pub(crate) fn among<P: Narrate>(&self, me: ReplicaId, peers: Arc<dyn Peers<P>>) -> Self {
-        let isolation = Isolation { me, peers: Box::new(Typed(peers)) };
-        Self { isolation: Some(Arc::new(isolation)), ..self.clone() }
+    /// The erased `protocol`, of which only the replica `me` runs, and its erased `peers`.
+    pub(crate) fn isolated<P: Narrate>(
+        protocol: P,
+        me: ReplicaId,
+        peers: Arc<dyn Peers<P>>,
+    ) -> (Self, Arc<dyn Peers<Self>>) {
+        let isolation = Isolation { me, peers: Box::new(Typed(Arc::clone(&peers))) };
+        (
+            Self { isolation: Some(Arc::new(isolation)), ..Self::of(protocol) },
+            Arc::new(Typed(peers)),
+        )
     }
 }

@@ -51,14 +51,21 @@ impl AnyValue {
     }
 
     pub(super) fn durable<P: Protocol>(durable: P::Durable) -> Self {
-        Self::new(
-            durable,
-            &const {
-                Functions::of::<P::Durable>(|value, by| {
-                    Self::durable::<P>((renamer::<P>().durable)(value.typed(), by))
-                })
-            },
-        )
+        Self::new(durable, Self::durable_functions::<P>())
+    }
+
+    /// See [`Self::without_digest`].
+    pub(super) fn unhashed_durable<P: Protocol>(value: P::Durable) -> Self {
+        let content = Arc::new(Content { digest: 0, value });
+        Self { digest: 0, content, functions: Self::durable_functions::<P>() }
+    }
+
+    const fn durable_functions<P: Protocol>() -> &'static Functions {
+        &const {
+            Functions::of::<P::Durable>(|value, by| {
+                Self::durable::<P>((renamer::<P>().durable)(value.typed(), by))
+            })
+        }
     }
 
     fn message<P: Protocol>(message: P::Message) -> Self {
@@ -77,8 +84,30 @@ impl AnyValue {
         Self { digest: content.digest, content, functions }
     }
 
-    pub(crate) fn typed<T: Any>(&self) -> &T {
+    /// The value with its own type.
+    ///
+    /// # Panics
+    /// If it has another type.
+    #[must_use]
+    pub fn typed<T: Any>(&self) -> &T {
         &self.content.downcast_ref::<Content<T>>().expect(FOREIGN).value
+    }
+
+    /// The same value with the digest 0, which all values of an unhashed protocol have. Only their
+    /// contents then decide whether two are equal.
+    pub(super) fn without_digest(self) -> Self {
+        Self { digest: 0, ..self }
+    }
+
+    /// The value of an unhashed protocol, for a change in place.
+    pub(super) fn typed_mut<T: Any + Clone + Send + Sync>(&mut self) -> &mut T {
+        if Arc::get_mut(&mut self.content).is_none() {
+            self.content = Arc::new(Content { digest: 0, value: self.typed::<T>().clone() });
+        }
+        let own = Arc::get_mut(&mut self.content).and_then(|it| it.downcast_mut::<Content<T>>());
+        let own = own.expect(FOREIGN);
+        own.digest = 0;
+        &mut own.value
     }
 
     pub(super) fn shared<T: Any + Send + Sync>(&self) -> Shared<T> {
@@ -133,7 +162,9 @@ struct MessageFunctions {
 }
 
 impl AnyMessage {
-    pub(super) fn of<P: Narrate>(message: P::Message) -> Self {
+    /// Erases the type of a message.
+    #[must_use]
+    pub fn of<P: Narrate>(message: P::Message) -> Self {
         let functions = &const {
             MessageFunctions {
                 compare: |one, other| one.typed::<P::Message>().cmp(other.typed()),
@@ -144,7 +175,9 @@ impl AnyMessage {
         Self { value: AnyValue::message::<P>(message), functions }
     }
 
-    pub(crate) fn typed<T: Any>(&self) -> &T {
+    /// See [`AnyValue::typed`].
+    #[must_use]
+    pub fn typed<T: Any>(&self) -> &T {
         self.value.typed()
     }
 
@@ -244,7 +277,9 @@ impl<P: Narrate> Timer for TimerOf<P> {
 }
 
 impl AnyTimer {
-    pub(super) fn of<P: Narrate>(timer: P::Timer) -> Self {
+    /// Erases the type of a timer.
+    #[must_use]
+    pub fn of<P: Narrate>(timer: P::Timer) -> Self {
         let key = (digest(&timer), TypeId::of::<P>());
         Self::intern(key, &TimerOf::<P>(timer), &|| Box::new(TimerOf::<P>(timer)))
     }
@@ -266,7 +301,9 @@ impl AnyTimer {
         })
     }
 
-    pub(crate) fn typed<T: Any + Copy>(self) -> T {
+    /// See [`AnyValue::typed`].
+    #[must_use]
+    pub fn typed<T: Any + Copy>(self) -> T {
         *self.0.timer.value().downcast_ref().expect(FOREIGN)
     }
 

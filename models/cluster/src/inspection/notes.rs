@@ -13,9 +13,9 @@ use std::fmt::Display;
 use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 
 use crate::inspection::step_report::{StepReport, Trigger};
-use holdfast_contract::consistency::OperationId;
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
+use holdfast_reference::consistency::OperationId;
 
 /// A condition of a check that was false.
 #[derive(Clone, Debug)]

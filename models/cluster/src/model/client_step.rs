@@ -5,11 +5,11 @@ use crate::{
     Address, Body, ClientState, Cluster, Directive, Envelope, Heard, NetworkKind, Session, Shared,
     Stage, State, Step, Waiting, preparation,
 };
-use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
     ClientId, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Timed, Token,
 };
+use holdfast_reference::consistency::{History, OperationId};
 
 impl<P: Protocol> Cluster<P> {
     pub(crate) fn ask(

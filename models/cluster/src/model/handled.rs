@@ -258,8 +258,9 @@ impl<P: Protocol> Cluster<P> {
                 has_postconditions: refinement.role != Role::Steps(Strictness::Required),
             };
             let trial = Trial { step, failure: RefCell::default(), is_rejected: Cell::default() };
+            let view = View::trying(self, state, &trial).for_judge(refinement);
             // A judge may combine several rules, with "and" as well as with "or".
-            let is_rejected = !judge(&View::trying(self, state, &trial)) || trial.is_rejected.get();
+            let is_rejected = !judge(&view) || trial.is_rejected.get();
             if let Some(failure) = trial.failure.into_inner().filter(|_| is_rejected) {
                 notes::note(|notes| notes.rejection = Some(failure));
                 state.broken |= LEFT_THE_PROOF;

@@ -19,3 +19,4 @@ pub(crate) mod stable_period;
 pub(crate) mod state;
 pub(crate) mod syncs;
 pub(crate) mod transition;
+pub(crate) mod workload;

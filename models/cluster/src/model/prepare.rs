@@ -4,9 +4,9 @@
 use crate::model::client_step::without_hints;
 use crate::model::fixed_order::{FixedOrderRun, is_success};
 use crate::{Ask, Cluster, Crash, Network, Shared, Stage, State, preparation};
-use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, ReplicaSet};
+use holdfast_reference::consistency::{History, OperationId};
 
 /// How often a request is sent before a timeout fires: a learner is added at the second attempt, or
 /// after a heartbeat at the third.

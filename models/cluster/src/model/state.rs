@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use crate::{ClientState, FaultBudget, Network, Shared};
-use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
+use holdfast_reference::consistency::History;
 
 /// Everything that may differ between two states of one cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

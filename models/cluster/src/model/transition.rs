@@ -12,8 +12,8 @@ use crate::{
     Action, Address, Body, ClientState, Cluster, Environment, Judge, Network, Place, Shared, Stage,
     State, Stimulus, View,
 };
-use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
+use holdfast_reference::consistency::History;
 
 impl<P: Protocol> Cluster<P> {
     /// The first state: every replica started, the preparation done, no other request sent.
@@ -199,7 +199,7 @@ impl<P: Protocol> Cluster<P> {
         }
         for (index, property) in self.properties.iter().enumerate() {
             if let Judge::Transition(keeps) = property.judge
-                && !keeps(&before.of_property(index), &after.of_property(index))
+                && !keeps(&before.of_property(index), &after.of_property(index).for_judge(property))
             {
                 broken |= 1 << index;
             }

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 
 use crate::properties::answers::is_special;
 use crate::{View, expect_that};
-use holdfast_contract::consistency::{History, Record};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
     Key, Operation, Outcome, ReplicaId, StateMachine, Timed, Until, Value,
 };
+use holdfast_reference::consistency::{History, Record};
 
 /// A protocol whose replicas each hold all of their durable state, and may be in doubt about it.
 pub trait Remembering: Protocol {

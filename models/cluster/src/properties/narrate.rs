@@ -250,14 +250,7 @@ pub fn variant(value: &impl Debug) -> &'static str {
     let name = printed.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default();
     // All numbers are of one kind.
     let name = if name.starts_with(|c: char| c.is_ascii_digit()) { "number" } else { name };
-    let mut words = String::new();
-    for letter in name.chars() {
-        if letter.is_uppercase() && !words.is_empty() {
-            words.push('-');
-        }
-        words.extend(letter.to_lowercase());
-    }
-    interned(&words)
+    interned(&holdfast_text::kebab_case(name))
 }
 
 /// The same text with the lifetime of the process. Each text is kept once.

@@ -2,8 +2,8 @@
 //! model, for example by the clients of real nodes.
 
 use crate::{Cluster, Judge, Seen, Shared, View, Watch};
-use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
+use holdfast_reference::consistency::History;
 
 impl<P: Protocol> Cluster<P> {
     /// Judges a history by each property: whether it is kept, or for a witness, whether it

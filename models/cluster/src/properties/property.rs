@@ -2,12 +2,14 @@
 //! about the clients' requests and replies, invariants of the replicas, witnesses (states that must
 //! be reachable), and liveness.
 
+use std::any::Any;
+
 use crate::model::state::ACTED_ON_OBSOLETE;
 use crate::{Cluster, Role, State, Subject, View};
-use holdfast_contract::consistency::{
+use holdfast_contract::protocol::Protocol;
+use holdfast_reference::consistency::{
     Guarantee, Specification, is_linearizable_by, is_sequential_by,
 };
-use holdfast_contract::protocol::Protocol;
 
 /// A claim about states, steps or futures.
 #[derive(Debug)]
@@ -22,7 +24,13 @@ pub struct Property<P: Protocol> {
     pub role: Role,
     /// What it is about. Read it with [`Self::subject`], which also consults the protocol's list.
     pub about: Subject,
+    /// For an erased property, the [`Judge`] with the protocol's own types.
+    #[doc(hidden)]
+    pub typed: Option<TypedJudge>,
 }
+
+/// A [`Judge`] of some protocol.
+pub(crate) type TypedJudge = &'static (dyn Any + Send + Sync);
 
 /// How a property is judged.
 #[derive(Debug)]
@@ -69,7 +77,7 @@ impl<P: Protocol> Property<P> {
         Self::witness("stopped", "The search was told to stop.", |view| view.is_stopped());
 
     const fn new(name: &'static str, sentence: &'static str, judge: Judge<P>) -> Self {
-        Self { name, sentence, judge, role: Role::Plain, about: Subject::Replicas }
+        Self { name, sentence, judge, role: Role::Plain, about: Subject::Replicas, typed: None }
     }
 
     /// The same property, about `subject`.
@@ -208,12 +216,13 @@ impl<P: Protocol> Cluster<P> {
     /// If there is no such property.
     #[must_use]
     pub fn judge_view(&self, index: usize, view: &View<'_, P>) -> bool {
-        match self.properties[index].judge {
+        let property = &self.properties[index];
+        match property.judge {
             Judge::Guarantee(guarantee) => guarantee.holds(view.history()),
             Judge::Invariant(is_true)
             | Judge::Witness(is_true)
             | Judge::Eventually(is_true)
-            | Judge::Recoverable(is_true) => is_true(&view.of_property(index)),
+            | Judge::Recoverable(is_true) => is_true(&view.of_property(index).for_judge(property)),
             Judge::Transition(_) => view.broken() & (1 << index) == 0,
         }
     }

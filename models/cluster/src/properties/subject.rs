@@ -1,6 +1,6 @@
 //! Classifies a protocol's properties by their subject, such as lost writes, reads or progress.
 
-use holdfast_contract::consistency::Guarantee;
+use holdfast_reference::consistency::Guarantee;
 
 /// The subject of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

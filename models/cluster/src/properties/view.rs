@@ -9,12 +9,14 @@ use crate::erased::{Erased, KeptPlace, Places};
 use crate::inspection::notes;
 use crate::model::clocks::wall_clock_steps;
 use crate::model::handled::{Handled, Trial};
+use crate::properties::property::TypedJudge;
 use crate::{
-    Client, ClientState, Cluster, Disk, Environment, FaultBudget, Place, Shared, State, Step,
+    Client, ClientState, Cluster, Disk, Environment, FaultBudget, Place, Property, Shared, State,
+    Step,
 };
-use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Terms, Timestamp};
+use holdfast_reference::consistency::History;
 pub(crate) use scene::{Check, CopyOf, Data, Goal, Rules};
 use scene::{Own, Scene};
 
@@ -35,6 +37,8 @@ struct Reads<'a> {
     memory: Option<&'a dyn Memory>,
     /// The index of the property that is being evaluated.
     property: Option<usize>,
+    /// Its judge with the protocol's own types, if it is erased.
+    typed: Option<TypedJudge>,
 }
 
 /// Evaluates an expression that does not depend on the protocol's types, in the state of a view.
@@ -129,6 +133,16 @@ impl<'a, P: Protocol> View<'a, P> {
     /// The same view, for the evaluation of the property with this `index`.
     pub(crate) const fn of_property(&self, index: usize) -> Self {
         Self { scene: self.scene, reads: Reads { property: Some(index), ..self.reads } }
+    }
+
+    /// The same view, for the judge of `property`. An erased judge finds the typed one in it.
+    pub(crate) const fn for_judge(&self, property: &Property<P>) -> Self {
+        Self { scene: self.scene, reads: Reads { typed: property.typed, ..self.reads } }
+    }
+
+    /// See [`Self::for_judge`].
+    pub(crate) const fn typed_judge(&self) -> Option<TypedJudge> {
+        self.reads.typed
     }
 
     /// The record of what is read through this view.
@@ -421,8 +435,14 @@ impl View<'_, Erased> {
 }
 
 impl Reads<'_> {
-    const NONE: Self =
-        Self { watch: None, origin: None, replicas: None, memory: None, property: None };
+    const NONE: Self = Self {
+        watch: None,
+        origin: None,
+        replicas: None,
+        memory: None,
+        property: None,
+        typed: None,
+    };
 
     /// Looks in the cache first. A new judgement is recorded, and cached if it looked at these
     /// replicas alone.

@@ -3,8 +3,8 @@
 
 use std::cell::Cell;
 
-use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::vocabulary::ReplicaId;
+use holdfast_reference::consistency::{History, OperationId};
 use holdfast_reference::{Reference, Verdict};
 use holdfast_text::abbreviated;
 

@@ -1,10 +1,10 @@
 //! Renames the replicas, clients and values in a cluster's state, for symmetry reduction.
 
 use crate::{Body, ClientState, Cluster, Disk, Envelope, Network, Place, Process, Shared, State};
-use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::renaming::{Rename, Renamer, Renaming};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId};
+use holdfast_reference::consistency::History;
 
 impl<P: Protocol> Cluster<P> {
     /// `state` under other names. The text of a panic stays as it is.

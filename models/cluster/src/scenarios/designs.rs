@@ -3,7 +3,7 @@
 
 use crate::invariants::{CONVERGENCE, DURABILITY, INTERSECTION, Replicated};
 use crate::script::{client, read, read_anywhere, write, write_anywhere};
-use crate::{Client, Environment, Property, Step};
+use crate::{Client, Environment, Property, Step, Workload};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::settings::Design;
 
@@ -24,10 +24,8 @@ pub struct Trial {
     pub name: &'static str,
     /// The beginning of their questions.
     pub question: &'static str,
-    /// The network and its faults.
-    pub environment: Environment,
-    /// The clients with their scripts.
-    pub clients: &'static [Client],
+    /// The clients and faults.
+    pub workload: Workload,
     /// The names of the properties for whose columns it counts.
     pub properties: &'static [&'static str],
     /// What a cell blames if this is the first trial to lose a write.
@@ -39,8 +37,7 @@ pub const TRIALS: &[Trial] = &[
     Trial {
         name: "convergence",
         question: "Do replicas converge after a lost message",
-        environment: A_LOSS,
-        clients: A_WRITE,
+        workload: Workload { environment: A_LOSS, clients: A_WRITE },
         properties: &[CONVERGENCE.0],
         cause: "",
     },
@@ -48,51 +45,51 @@ pub const TRIALS: &[Trial] = &[
         name: "write",
         question: "Does a write survive timeouts and a crash",
         // With two timeouts, both followers can try to take over.
-        environment: LOSSY.with_suspicions(2).with_crashes(1),
-        clients: A_WRITE,
+        workload: Workload {
+            environment: LOSSY.with_suspicions(2).with_crashes(1),
+            clients: A_WRITE,
+        },
         properties: &[DURABILITY.0, INTERSECTION.0, CONVERGENCE.0],
         cause: "failover",
     },
     Trial {
         name: "skew",
         question: "Does the later of two writes survive clock skew",
-        environment: CLOCK_SKEW,
-        clients: TWO_WRITERS,
+        workload: Workload { environment: CLOCK_SKEW, clients: TWO_WRITERS },
         properties: &[DURABILITY.0, CONVERGENCE.0],
         cause: "clock skew",
     },
     Trial {
         name: "two-writers",
         question: "Does the later of two writes survive ties and a timeout",
-        environment: A_TIMEOUT_AT_0,
-        clients: TWO_WRITERS_REVERSED,
+        workload: Workload { environment: A_TIMEOUT_AT_0, clients: TWO_WRITERS_REVERSED },
         properties: &[DURABILITY.0],
         cause: "two writers",
     },
     Trial {
         name: "lost-machine",
         question: "Do writes survive the loss of a machine, and go on,",
-        environment: LOSSY.with_permanent_crashes(1),
-        clients: A_WRITE,
+        workload: Workload { environment: LOSSY.with_permanent_crashes(1), clients: A_WRITE },
         properties: &[DURABILITY.0, WRITABLE, PARTLY_WRITABLE],
         cause: "lost machine",
     },
     Trial {
         name: "read",
         question: "Does every read return the last acknowledged write",
-        environment: LOSSY.with_suspicions(2),
-        clients: READ_BACK,
+        workload: Workload { environment: LOSSY.with_suspicions(2), clients: READ_BACK },
         properties: &[FRESH],
         cause: "",
     },
     Trial {
         name: "skewed-read",
         question: "Does replica 0 return the later of two writes despite clock skew",
-        environment: CLOCK_SKEW,
-        clients: &[
-            TWO_WRITERS[0],
-            client(&[Step::HearFrom(0), write_anywhere("z", "2"), read("z", 0)]),
-        ],
+        workload: Workload {
+            environment: CLOCK_SKEW,
+            clients: &[
+                TWO_WRITERS[0],
+                client(&[Step::HearFrom(0), write_anywhere("z", "2"), read("z", 0)]),
+            ],
+        },
         properties: &[FRESH],
         cause: "",
     },
@@ -216,8 +213,8 @@ macro_rules! designs {
                     question: $crate::designs!(@join TRIAL.question, " ", $condition, "?"),
                     tier: $crate::Tier::Quick,
                     protocol: $design.settings,
-                    environment: [$($environment,)? TRIAL.environment][0],
-                    clients: TRIAL.clients,
+                    environment: [$($environment,)? TRIAL.workload.environment][0],
+                    clients: TRIAL.workload.clients,
                     verdicts: $crate::claims! { $($claim $($($property)::+ $($steps)?),+;)+ },
                 }
             }),+),+],

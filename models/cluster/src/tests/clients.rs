@@ -1,8 +1,8 @@
 //! Tests of how clients time out, retry requests and notify each other.
 
 use super::*;
-use holdfast_contract::consistency::OperationId;
 use holdfast_contract::vocabulary::{Key, Value};
+use holdfast_reference::consistency::OperationId;
 
 const DONE: Habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
 
@@ -10,7 +10,7 @@ fn with_network(network: NetworkKind, faults: FaultBudget) -> Environment {
     Environment { network, faults, ..Environment::CALM }
 }
 
-fn first(state: &State<Counter>) -> Option<&holdfast_contract::consistency::Record> {
+fn first(state: &State<Counter>) -> Option<&consistency::Record> {
     state.history.get(OperationId { session: 0, index: 0 })
 }
 

@@ -33,6 +33,7 @@ const BOUNDS: [(&str, Left); 4] = [
 pub(crate) struct Stuck<'a, P: Narrate> {
     pub(crate) cluster: &'a Cluster<P>,
     pub(crate) path: &'a [(State<P>, Option<Action<P>>)],
+    pub(crate) property: &'a crate::Property<P>,
     pub(crate) is_good: fn(&View<'_, P>) -> bool,
     /// The number of steps before the path.
     pub(crate) first: usize,
@@ -128,7 +129,8 @@ impl<P: Narrate> Stuck<'_, P> {
     }
 
     fn is_well(&self, cluster: &Cluster<P>, state: &State<P>) -> bool {
-        state.panicked.is_none() && (self.is_good)(&View::new(cluster, state))
+        state.panicked.is_none()
+            && (self.is_good)(&View::new(cluster, state).for_judge(self.property))
     }
 }
 

@@ -9,7 +9,7 @@ use crate::inspection::notes;
 use crate::inspection::step_report::StepReport;
 use crate::traces::violation::Steps;
 use crate::{Address, Body, Cluster, Judge, preparation};
-use holdfast_contract::consistency::OperationId;
+use holdfast_reference::consistency::OperationId;
 
 /// The first step of a trace to which any check objects.
 #[derive(Clone, Debug)]

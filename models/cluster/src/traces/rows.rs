@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use crate::traces::titles::with_titles;
 use crate::{Address, Client, Cluster, Description, Field, Narrate, State};
-use holdfast_contract::consistency::History;
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId};
+use holdfast_reference::consistency::History;
 
 /// One replica in a state.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -13,8 +13,8 @@ use crate::{
     Action, Address, Cluster, Field, Judge, Moment, Narrate, Past, Property, Row, State, View,
     Violation, preparation,
 };
-use holdfast_contract::consistency::{History, OperationId, Record};
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Value};
+use holdfast_reference::consistency::{History, OperationId, Record};
 
 /// The number of fields by which the replicas are told.
 const MOST_FIELDS: usize = 2;
@@ -35,10 +35,10 @@ pub fn violation<P: Narrate>(
         Judge::Witness(_) => return None,
         Judge::Eventually(is_good) | Judge::Recoverable(is_good) => {
             // A cycle may pass through good states, too.
-            let bad = past.views.iter().rposition(|view| !is_good(view))?;
+            let bad = past.views.iter().rposition(|view| !is_good(&view.for_judge(property)))?;
             let is_cycle = path[..path.len() - 1].iter().any(|(earlier, _)| earlier == state);
             let deadlock = P::violation_after(property.name, &past).and_then(|it| it.why);
-            let causes = Stuck { cluster, path, is_good, first: past.first }.causes();
+            let causes = Stuck { cluster, path, property, is_good, first: past.first }.causes();
             let cause = deadlock.into_iter().chain(causes).collect::<Vec<_>>().join(", and ");
             Some(stuck(cluster, &path[bad].0, is_cycle, Some(cause).filter(|it| !it.is_empty())))
         }

@@ -1,5 +1,5 @@
-//! A test bench for unit tests of any protocol. A test gives inputs to one replica, and inspects
-//! the effects that the replica returns.
+//! Steps one replica of any protocol in place. Unit tests, test vectors and the runs with long
+//! backlogs give inputs to such a bench, and inspect the effects that the replica returns.
 //!
 //! The bench takes the place of a node: it keeps the state that the replica persists, and restarts
 //! the replica from that state after a simulated crash. It also checks the protocol's invariants
@@ -50,7 +50,7 @@ mod network;
 use std::collections::BTreeSet;
 use std::ops::Deref;
 
-use crate::protocol::{Effects, Input, Persist, Protocol};
+use crate::protocol::{Effects, Input, Persist, Protocol, SyncPolicy};
 use crate::vocabulary::{ClientId, Operation, Outcome, ReplicaId, Request, RequestId, Timestamp};
 pub use network::Network;
 
@@ -75,6 +75,8 @@ pub struct Bench<P: Protocol> {
     pub replica: P::Replica,
     /// Its latest persisted state, synced or not.
     pub disk: Option<P::Durable>,
+    /// The persisted state that would survive a power failure.
+    pub synced: Option<P::Durable>,
     /// Its armed timers.
     pub armed: BTreeSet<P::Timer>,
 }
@@ -92,7 +94,8 @@ impl<P: Invariants> Bench<P> {
         let (me, now) = (ReplicaId(me), Timestamp(now));
         let mut effects = Effects::none();
         let replica = protocol.start(me, disk.as_ref(), now, &mut effects);
-        let mut bench = Self { protocol, me, now, replica, disk, armed: BTreeSet::new() };
+        let (synced, armed) = (disk.clone(), BTreeSet::new());
+        let mut bench = Self { protocol, me, now, replica, disk, synced, armed };
         bench.carry_out(&mut effects);
         (bench, effects)
     }
@@ -103,6 +106,19 @@ impl<P: Invariants> Bench<P> {
         let (started, effects) = Self::boot(self.protocol.clone(), self.me.0, disk, self.now.0);
         *self = started;
         effects
+    }
+
+    /// Whether a power failure would lose a lazy write.
+    #[must_use]
+    pub fn is_unsynced(&self) -> bool {
+        self.disk != self.synced
+    }
+
+    /// The disk syncs the lazy writes. The replica gets the notice, if it waits for one.
+    pub fn sync(&mut self) -> Effects<P> {
+        self.synced.clone_from(&self.disk);
+        let notice = self.synced.as_ref().and_then(|disk| self.protocol.synced(disk));
+        notice.map_or_else(Effects::none, |message| self.receive(self.me.0, message))
     }
 
     /// A client sends a request.
@@ -149,8 +165,11 @@ impl<P: Invariants> Bench<P> {
         effects.arm.sort_unstable();
         effects.arm.dedup();
         self.armed.extend(effects.arm.iter().copied());
-        if let Some(Persist { durable, .. }) = &effects.persist {
+        if let Some(Persist { durable, sync }) = &effects.persist {
             self.disk = Some(durable.clone());
+            if *sync == SyncPolicy::BeforeRelease {
+                self.synced.clone_from(&self.disk);
+            }
         }
         assert!(!receivers(effects).contains(&self.me.0), "a replica sends a message to itself");
         P::check(self, effects);

@@ -11,8 +11,10 @@ pub struct Table<C> {
     pub settings: Vec<Setting<C>>,
     /// The configuration without any choice.
     pub usual: C,
-    fits: fn(&C) -> Result<(), Unfit>,
+    fits: Arc<Fits<C>>,
 }
+
+type Fits<C> = dyn Fn(&C) -> Result<(), Unfit> + Send + Sync;
 
 /// The name of a setting that does not fit the others, and the reason.
 pub type Unfit = (&'static str, String);
@@ -37,7 +39,7 @@ impl<C: Clone + PartialEq + 'static> Table<C> {
     /// The table of a configuration that is `usual` without any choice.
     #[must_use]
     pub fn of(usual: C, settings: Vec<Setting<C>>) -> Self {
-        Self { settings, usual, fits: |_| Ok(()) }
+        Self { settings, usual, fits: Arc::new(|_| Ok(())) }
     }
 
     /// The same table with another setting.
@@ -59,7 +61,15 @@ impl<C: Clone + PartialEq + 'static> Table<C> {
     /// The same table for configurations that must also pass `fits`.
     #[must_use]
     pub fn fitting(self, fits: fn(&C) -> Result<(), Unfit>) -> Self {
-        Self { fits, ..self }
+        Self { fits: Arc::new(fits), ..self }
+    }
+
+    /// The same table for a type `D` that wraps a `C`.
+    #[must_use]
+    pub fn wrapped<D: 'static>(self, wrap: fn(C) -> D, inner: fn(&D) -> &C) -> Table<D> {
+        let Self { settings, usual, fits } = self;
+        let settings = settings.into_iter().map(|it| it.wrapped(wrap, inner)).collect();
+        Table { settings, usual: wrap(usual), fits: Arc::new(move |of| fits(inner(of))) }
     }
 
     /// The setting called `name`.

@@ -4,9 +4,9 @@ use crate::{
     AntiEntropy, Cell, Deletion, Durable, Fallback, Hint, HintExpiry, Homes, KEEPER, Leaderless,
     Membership, Pending, Register, Replica, Stage, TieBreak, Timer, Wanted,
 };
+use holdfast_cluster::consistency::{OperationId, Record, has_seen};
 use holdfast_cluster::judging::{Remembering, durable_of, durables};
 use holdfast_cluster::{View, expect_that, probe};
-use holdfast_contract::consistency::{OperationId, Record, has_seen};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaId, ReplicaSet, Timestamp};
 

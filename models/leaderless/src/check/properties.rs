@@ -9,9 +9,9 @@ use super::predicates::{
 };
 use crate::machine::agreement::rank;
 use crate::{Leaderless, Register};
+use holdfast_cluster::consistency::has_seen;
 use holdfast_cluster::judging::{durable_of, durables};
 use holdfast_cluster::{Property, Subject, common_properties, properties};
-use holdfast_contract::consistency::has_seen;
 use holdfast_contract::vocabulary::{is_majority, majority};
 
 common_properties! { for Leaderless;

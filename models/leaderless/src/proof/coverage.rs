@@ -1,7 +1,7 @@
 //! Decides which configurations each theorem applies to, and which properties follow from it.
 
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{Ask, Client, Conditions, Environment, NetworkKind};
-use holdfast_contract::consistency::Guarantee;
 use holdfast_prove::theorem::Theorem;
 
 use crate::check::properties::{

@@ -28,6 +28,7 @@ mod writers;
 use super::{Agreement, Leaderless, Safeguard, Versions, WriteBack};
 use crate::check::properties::*;
 use crate::check::witnesses::*;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::script::{
     add, add_anywhere, client, client_with_context, client_with_token, compare_and_set, delete,
     read, read_anywhere, take, write, write_anywhere,
@@ -36,7 +37,6 @@ use holdfast_cluster::workloads::{ONE_WRITE, WRITE_AND_READ_TWICE};
 use holdfast_cluster::{
     Ask, At, Client, Environment, Property, Section, Session, Step, claims, scenarios,
 };
-use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
 pub static SECTIONS: &[Section<Leaderless>] = &[

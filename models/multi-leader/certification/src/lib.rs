@@ -51,10 +51,10 @@
 //! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties that the model checker checks, the events that it must reach, and the wording of its traces |
 //! | `promises.rs` | the settings and faults under which each property is guaranteed |
-//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
 //! | `proof/` | the refinement mapping from the handlers' steps to a theorem's actions |
 //! | `single_replica/` | the single-replica check: the messages that peers may send to one replica, and how that replica must react |
 //! | `scenarios/` | the scenarios that the model checker explores, with their expected verdicts |
+//! | `definition.rs` | all of these as one value, which is what the checker gets |
 
 mod config;
 mod machine;
@@ -70,8 +70,8 @@ pub mod promises;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 
-#[cfg(feature = "command-line")]
-pub mod family;
+#[cfg(feature = "model-checking")]
+pub mod definition;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};

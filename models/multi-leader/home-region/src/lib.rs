@@ -52,10 +52,10 @@
 //! | `machine/` | the state machine: state, messages and handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties that the model checker checks, and the wording of its traces |
 //! | `promises.rs` | the settings and faults under which each property is guaranteed |
-//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
 //! | `proof/` | the refinement mapping from the handlers' steps to a theorem's actions |
 //! | `single_replica/` | the single-replica check: the inputs that peers may send to one region, and what that region must do |
 //! | `scenarios/` | the model-checking scenarios, with their expected verdicts |
+//! | `definition.rs` | all of these as one value, which is what the checker gets |
 
 mod config;
 mod machine;
@@ -71,8 +71,8 @@ pub mod promises;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 
-#[cfg(feature = "command-line")]
-pub mod family;
+#[cfg(feature = "model-checking")]
+pub mod definition;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};

@@ -2,8 +2,8 @@
 
 use crate::machine::part::Part;
 use crate::{Coordinated, Durable, Replica, Sharded};
+use holdfast_cluster::consistency::OperationId;
 use holdfast_cluster::{Subject, View, common_properties, judging, properties};
-use holdfast_contract::consistency::OperationId;
 use holdfast_contract::vocabulary::{Author, Key, Value};
 
 common_properties! { for Sharded; EVERY_REQUEST_IS_ANSWERED }

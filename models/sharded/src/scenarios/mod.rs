@@ -11,10 +11,10 @@ mod snapshots;
 use super::{CommitRule, ReadRule, Safeguard, Sharded};
 use crate::check::properties::*;
 use crate::check::witnesses::*;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::script::{client, read, transact, write};
 use holdfast_cluster::workloads::ON_CALL;
 use holdfast_cluster::{Ask, At, Client, Environment, Property, Section, Step, scenarios};
-use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
 pub static SECTIONS: &[Section<Sharded>] = &[snapshots::SECTION, clocks::SECTION, crashes::SECTION];

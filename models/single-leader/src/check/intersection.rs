@@ -6,8 +6,8 @@
 
 use super::predicates::{log_holds, voter};
 use crate::{Durable, Election, FIRST_LEADER, Participant, Registry, Remembered, SingleLeader};
+use holdfast_cluster::consistency::{OperationId, no_lost_acknowledged_write};
 use holdfast_cluster::{Subject, View, expect_that, properties};
-use holdfast_contract::consistency::{OperationId, no_lost_acknowledged_write};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 

@@ -13,8 +13,8 @@ use super::probe::{
 };
 use super::well_formed::is_well_formed;
 use crate::{Participant, Registry, Remembered, Role, SingleLeader};
+use holdfast_cluster::consistency::{no_dirty_read, no_lost_acknowledged_write};
 use holdfast_cluster::{Property, Subject, common_properties, properties};
-use holdfast_contract::consistency::{no_dirty_read, no_lost_acknowledged_write};
 use holdfast_contract::vocabulary::LogPosition;
 
 pub use super::fencing::*;

@@ -12,8 +12,8 @@ use super::properties::{
 use crate::FIRST_LEADER;
 use crate::machine::state::FIRST_EPOCH;
 use crate::{Replica, Role, SingleLeader};
+use holdfast_cluster::consistency::{OperationId, writers_of};
 use holdfast_cluster::{Description, Past, Property, View, Violation, named};
-use holdfast_contract::consistency::{OperationId, writers_of};
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId};
 
 /// The violation of `property` in a state.

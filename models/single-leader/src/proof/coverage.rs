@@ -1,8 +1,8 @@
 //! Determines which configurations each theorem covers, and which properties follow from the
 //! theorem.
 
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{Ask, Client, Conditions, Environment, FaultBudget};
-use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{majority, quorums_meet};
 use holdfast_prove::theorem::Theorem;
 
@@ -15,11 +15,11 @@ use crate::{
     AckMeans, AckRule, Changing, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
     SingleLeader, Visibility,
 };
-use holdfast_single_leader_theorems::in_sync::IN_SYNC_SET;
-use holdfast_single_leader_theorems::joint::JOINT_CONSENSUS;
-use holdfast_single_leader_theorems::raft::RAFT;
-use holdfast_single_leader_theorems::recovery::RAFT_RECOVERY;
-use holdfast_single_leader_theorems::synchronous::SYNCHRONOUS;
+use holdfast_theorems::single_leader::in_sync::IN_SYNC_SET;
+use holdfast_theorems::single_leader::joint::JOINT_CONSENSUS;
+use holdfast_theorems::single_leader::raft::RAFT;
+use holdfast_theorems::single_leader::recovery::RAFT_RECOVERY;
+use holdfast_theorems::single_leader::synchronous::SYNCHRONOUS;
 
 /// The properties that the theorems' statements about logs amount to.
 const ABOUT_LOGS: &[&str] = &[

@@ -44,6 +44,7 @@ mod dataless;
 use super::{AckRule, Election, ReadRule, Safeguard, SingleLeader};
 use crate::check::properties::*;
 use crate::check::witnesses::*;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::script::{
     add, client, client_with_token, compare_and_set, delete, read, read_anywhere, take, transact,
     write, write_anywhere,
@@ -52,7 +53,6 @@ use holdfast_cluster::workloads::{ADD_ANYWHERE, ONE_WRITE};
 use holdfast_cluster::{
     Ask, At, Client, Environment, Property, Section, Step, Verdict, claims, scenarios,
 };
-use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 /// Every scenario, by subject.

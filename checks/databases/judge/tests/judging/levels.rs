@@ -2,7 +2,7 @@
 
 use holdfast_judge::guarantee::Guarantee;
 use holdfast_judge::judgement::Question;
-use holdfast_models::consistency::Guarantee as Definition;
+use holdfast_reference::consistency::Guarantee as Definition;
 use proptest::collection::vec;
 use proptest::prelude::*;
 

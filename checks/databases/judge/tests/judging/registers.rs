@@ -1,9 +1,9 @@
 //! Tests of register guarantees against their definitions, which try every explanation.
 
+use holdfast_contract::vocabulary::{Key, Operation, Outcome, Value};
 use holdfast_judge::guarantee::Guarantee;
 use holdfast_judge::judgement::Question;
-use holdfast_models::consistency::{Guarantee as Definition, History};
-use holdfast_models::vocabulary::{Key, Operation, Outcome, Value};
+use holdfast_reference::consistency::{Guarantee as Definition, History};
 use proptest::collection::vec;
 use proptest::prelude::*;
 

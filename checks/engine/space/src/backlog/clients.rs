@@ -85,7 +85,7 @@ impl Clients {
         }
     }
 
-    pub(super) fn send(&mut self, replicas: &mut dyn Replicas) {
+    pub(super) fn send(&mut self, replicas: &mut Replicas) {
         for id in 0..self.all.len() {
             if self.all[id].open.is_none() {
                 self.all[id].open = self.next(id);

@@ -11,13 +11,13 @@ mod transactions;
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_cluster::Narrate;
+use holdfast_cluster::erased::Erased;
 use holdfast_contract::protocol::Purpose;
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::silence::{message, silently};
 
 use clients::Clients;
-use replicas::{InPlace, Replicas};
+use replicas::Replicas;
 use transactions::Transactions;
 
 /// The first leader, if the protocol has one, and the replica that falls behind.
@@ -103,23 +103,11 @@ impl Backlog {
     ///
     /// # Errors
     /// If an answer is wrong, or the cluster does not recover.
-    pub fn run<P: Narrate>(
-        self,
-        protocol: &P,
-        expected: Expected,
-    ) -> Result<usize, BacklogFailure> {
-        self.shrinking(&|| Box::new(InPlace::new(protocol.clone())), expected)
-    }
-
-    fn shrinking(
-        self,
-        new: &dyn Fn() -> Box<dyn Replicas>,
-        expected: Expected,
-    ) -> Result<usize, BacklogFailure> {
+    pub fn run(self, protocol: &Erased, expected: Expected) -> Result<usize, BacklogFailure> {
         let smaller = |failure: &BacklogFailure| {
-            failure.backlog.halves().find_map(|it| it.take(new(), expected).err())
+            failure.backlog.halves().find_map(|it| it.take(protocol, expected).err())
         };
-        self.take(new(), expected).map_err(|mut failure| {
+        self.take(protocol, expected).map_err(|mut failure| {
             while let Some(next) = smaller(&failure) {
                 failure = next;
             }
@@ -136,13 +124,9 @@ impl Backlog {
         halves.into_iter().filter(move |it| *it != self)
     }
 
-    fn take(
-        self,
-        replicas: Box<dyn Replicas>,
-        expected: Expected,
-    ) -> Result<usize, BacklogFailure> {
+    fn take(self, protocol: &Erased, expected: Expected) -> Result<usize, BacklogFailure> {
         let clients = Clients::new(self.clients, self.keys_per_client, expected);
-        let mut run = Run { replicas, clients, trace: Vec::new() };
+        let mut run = Run { replicas: Replicas::new(protocol), clients, trace: Vec::new() };
         let (what, is_panic) =
             match silently(|| catch_unwind(AssertUnwindSafe(|| run.phases(self)))) {
                 Ok(Ok(())) => return Ok(run.clients.answers),
@@ -164,7 +148,7 @@ impl fmt::Display for Backlog {
 }
 
 struct Run {
-    replicas: Box<dyn Replicas>,
+    replicas: Replicas,
     clients: Clients,
     trace: Vec<String>,
 }
@@ -217,7 +201,7 @@ impl Run {
     fn transact(&mut self, keys: usize) -> Result<(), String> {
         self.begin("Large transactions conflict on one key.");
         let last_client = self.clients.count() as u64;
-        let mut transactions = Transactions { replicas: &mut *self.replicas, last_client };
+        let mut transactions = Transactions { replicas: &mut self.replicas, last_client };
         if transactions.are_supported()? { transactions.check(keys) } else { Ok(()) }
     }
 
@@ -277,7 +261,7 @@ impl Run {
             let answers = self.clients.answers;
             self.clients.retry();
             for _ in 0..TIMER_ROUNDS {
-                self.clients.send(&mut *self.replicas);
+                self.clients.send(&mut self.replicas);
                 for (client, reply) in self.replicas.round()? {
                     self.clients.hear(client, &reply)?;
                 }

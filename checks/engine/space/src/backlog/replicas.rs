@@ -1,15 +1,14 @@
-//! The replicas of a backlog run, with their disks, timers and links.
+//! The replicas of a backlog run, with the links between them.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::mem::take;
 
 use holdfast_cluster::Narrate;
-use holdfast_cluster::erased::have_converged;
-use holdfast_contract::consistency::History;
-use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, Readings, SyncPolicy};
-use holdfast_contract::vocabulary::{
-    ClientId, Key, Operation, ReplicaId, Reply, Request, Timestamp,
-};
+use holdfast_cluster::consistency::History;
+use holdfast_cluster::erased::{AnyMessage, Erased, have_converged};
+use holdfast_contract::bench::Bench;
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
+use holdfast_contract::vocabulary::{ClientId, Key, Operation, ReplicaId, Reply, Request};
 
 use super::{FIRST, Fault, LAGGING};
 
@@ -19,94 +18,59 @@ const SLOW: usize = 32;
 /// The messages after which replicas count as flooding each other. This bounds time and memory.
 const MOST_MESSAGES: usize = 2_000_000;
 
-/// Hides the protocol's types, so that the rest of a run is compiled once.
-pub(super) trait Replicas {
-    fn set_fault(&mut self, fault: Option<Fault>);
-    /// Stops a replica, which loses what it has not synced.
-    fn crash(&mut self, id: ReplicaId);
-    /// Starts the replicas that are down.
-    fn restart(&mut self);
-    fn fire(&mut self, id: ReplicaId, purpose: Purpose);
-    fn ask(&mut self, id: ReplicaId, from: ClientId, request: Request);
-    /// Syncs the disks, and delivers the messages that were sent so far. Returns the replies.
-    fn round(&mut self) -> Result<Vec<(ClientId, Reply)>, String>;
-    fn have_converged(&self, keys: &[Key]) -> bool;
-    /// A line for each replica, with its steps since the last call.
-    fn take_steps(&mut self) -> Vec<String>;
-}
-
-pub(super) struct InPlace<P: Narrate> {
-    protocol: P,
-    machines: [Machine<P>; 3],
+pub(super) struct Replicas {
+    protocol: Erased,
+    machines: [Machine; 3],
     fault: Option<Fault>,
     replies: Vec<(ClientId, Reply)>,
-    now: Timestamp,
+    now: u64,
     sent: usize,
 }
 
-struct Machine<P: Narrate> {
-    replica: Option<P::Replica>,
-    synced: Option<P::Durable>,
-    unsynced: Option<P::Durable>,
-    timers: BTreeSet<P::Timer>,
-    inbox: VecDeque<(ReplicaId, P::Message)>,
+#[derive(Default)]
+struct Machine {
+    /// `None` before the first start.
+    bench: Option<Bench<Erased>>,
+    is_up: bool,
+    inbox: VecDeque<(ReplicaId, AnyMessage)>,
     /// The number of steps, by the kind of their input.
     handled: BTreeMap<&'static str, usize>,
 }
 
-impl<P: Narrate> Machine<P> {
-    const OFF: Self = Self {
-        replica: None,
-        synced: None,
-        unsynced: None,
-        timers: BTreeSet::new(),
-        inbox: VecDeque::new(),
-        handled: BTreeMap::new(),
-    };
-}
-
-impl<P: Narrate> InPlace<P> {
-    pub(super) const fn new(protocol: P) -> Self {
-        Self {
-            protocol,
-            machines: [Machine::OFF; 3],
-            fault: None,
-            replies: Vec::new(),
-            now: Timestamp(0),
-            sent: 0,
-        }
+impl Replicas {
+    pub(super) fn new(protocol: &Erased) -> Self {
+        let (protocol, machines) = (protocol.clone().unhashed(), Default::default());
+        Self { protocol, machines, fault: None, replies: Vec::new(), now: 0, sent: 0 }
     }
 
-    fn machine(&mut self, id: ReplicaId) -> &mut Machine<P> {
+    fn machine(&mut self, id: ReplicaId) -> &mut Machine {
         &mut self.machines[usize::from(id.0)]
     }
 
-    fn step(&mut self, me: ReplicaId, input: Input<P>) {
-        let Machine { replica: Some(replica), handled, .. } = &mut self.machines[usize::from(me.0)]
-        else {
-            return;
-        };
-        let kind = match &input {
-            Input::Request { .. } => "request",
-            Input::Message { message, .. } => P::message_kind(message),
-            Input::Timeout(timer) => P::timer_kind(*timer),
-        };
-        *handled.entry(kind).or_default() += 1;
-        let mut effects = Effects::none();
-        self.protocol.step_at(me, replica, Readings::new(self.now, 0), input, &mut effects);
-        self.carry_out(me, effects);
+    fn running(&mut self, id: ReplicaId) -> Option<&mut Bench<Erased>> {
+        let Machine { bench, is_up, .. } = self.machine(id);
+        bench.as_mut().filter(|_| *is_up)
     }
 
-    fn carry_out(&mut self, me: ReplicaId, Effects { persist, send, reply, arm }: Effects<P>) {
-        let own = self.machine(me);
-        match persist {
-            Some(Persist { durable, sync: SyncPolicy::Lazy }) => own.unsynced = Some(durable),
-            Some(Persist { durable, sync: SyncPolicy::BeforeRelease }) => {
-                (own.synced, own.unsynced) = (Some(durable), None)
-            }
-            None => {}
+    fn step(&mut self, me: ReplicaId, input: Input<Erased>) {
+        let kind = match &input {
+            Input::Request { .. } => "request",
+            Input::Message { message, .. } => Erased::message_kind(message),
+            Input::Timeout(timer) => Erased::timer_kind(*timer),
+        };
+        if self.running(me).is_some() {
+            *self.machine(me).handled.entry(kind).or_default() += 1;
         }
-        own.timers.extend(arm);
+        self.at(me, |bench| bench.step(input));
+    }
+
+    fn at(&mut self, me: ReplicaId, step: impl FnOnce(&mut Bench<Erased>) -> Effects<Erased>) {
+        if let Some(effects) = self.running(me).map(step) {
+            self.carry_out(me, effects);
+        }
+    }
+
+    fn carry_out(&mut self, me: ReplicaId, Effects { send, reply, .. }: Effects<Erased>) {
         self.sent += send.len();
         for (to, message) in send {
             let is_cut = self.fault == Some(Fault::CutOff)
@@ -118,56 +82,53 @@ impl<P: Narrate> InPlace<P> {
         }
         self.replies.extend(reply);
     }
-}
 
-impl<P: Narrate> Replicas for InPlace<P> {
-    fn set_fault(&mut self, fault: Option<Fault>) {
+    pub(super) fn set_fault(&mut self, fault: Option<Fault>) {
         self.fault = fault;
         if fault == Some(Fault::Crashed) {
             self.crash(LAGGING);
         }
     }
 
-    fn crash(&mut self, id: ReplicaId) {
-        let own = self.machine(id);
-        *own =
-            Machine { synced: own.synced.take(), handled: take(&mut own.handled), ..Machine::OFF };
+    /// Stops a replica, which loses what it has not synced.
+    pub(super) fn crash(&mut self, id: ReplicaId) {
+        self.machine(id).is_up = false;
+        self.machine(id).inbox.clear();
     }
 
-    fn restart(&mut self) {
+    /// Starts the replicas that are down.
+    pub(super) fn restart(&mut self) {
         for id in (0..3).map(ReplicaId) {
-            let (own, mut effects) = (&mut self.machines[usize::from(id.0)], Effects::none());
-            own.replica.get_or_insert_with(|| {
-                self.protocol.start(id, own.synced.as_ref(), self.now, &mut effects)
-            });
-            self.carry_out(id, effects);
+            if !self.machine(id).is_up {
+                let disk = self.machine(id).bench.take().and_then(|it| it.synced);
+                let (bench, effects) = Bench::boot(self.protocol.clone(), id.0, disk, self.now);
+                (self.machine(id).bench, self.machine(id).is_up) = (Some(bench), true);
+                self.carry_out(id, effects);
+            }
         }
     }
 
-    fn fire(&mut self, id: ReplicaId, purpose: Purpose) {
-        for timer in self.machine(id).timers.clone() {
+    pub(super) fn fire(&mut self, id: ReplicaId, purpose: Purpose) {
+        for timer in self.running(id).map(|it| it.armed.clone()).unwrap_or_default() {
             if self.protocol.purpose(timer) == purpose {
-                self.machine(id).timers.remove(&timer);
                 self.step(id, Input::Timeout(timer));
             }
         }
     }
 
-    fn ask(&mut self, id: ReplicaId, from: ClientId, request: Request) {
+    pub(super) fn ask(&mut self, id: ReplicaId, from: ClientId, request: Request) {
         self.step(id, Input::Request { from, request });
     }
 
-    fn round(&mut self) -> Result<Vec<(ClientId, Reply)>, String> {
-        self.now = self.now.plus(1);
+    /// Syncs the disks, and delivers the messages that were sent so far. Returns the replies.
+    pub(super) fn round(&mut self) -> Result<Vec<(ClientId, Reply)>, String> {
+        self.now += 1;
+        for bench in self.machines.iter_mut().flat_map(|it| &mut it.bench) {
+            bench.now.0 = self.now;
+        }
         let waiting = self.machines.each_ref().map(|it| it.inbox.len());
         for (id, waiting) in (0..).map(ReplicaId).zip(waiting) {
-            if let Some(durable) = self.machine(id).unsynced.take() {
-                let notice = self.protocol.synced(&durable);
-                self.machine(id).synced = Some(durable);
-                notice
-                    .into_iter()
-                    .for_each(|message| self.step(id, Input::Message { from: id, message }));
-            }
+            self.at(id, |it| if it.is_unsynced() { it.sync() } else { Effects::none() });
             let is_slow = (id, self.fault) == (LAGGING, Some(Fault::Slow));
             let count = if is_slow { waiting.min(SLOW) } else { waiting };
             for (from, message) in Vec::from_iter(self.machine(id).inbox.drain(..count)) {
@@ -182,14 +143,15 @@ impl<P: Narrate> Replicas for InPlace<P> {
         Ok(take(&mut self.replies))
     }
 
-    fn have_converged(&self, keys: &[Key]) -> bool {
+    pub(super) fn have_converged(&self, keys: &[Key]) -> bool {
         let mut history = History::new(1);
         keys.iter().for_each(|key| _ = history.invoke(0, Operation::Delete { key: key.clone() }));
-        let replicas = self.machines.each_ref().map(|it| it.replica.clone());
-        have_converged(&self.protocol, replicas, history)
+        let running = |it: &Machine| Some(it.bench.as_ref().filter(|_| it.is_up)?.replica.clone());
+        have_converged(&self.protocol, self.machines.each_ref().map(running), history)
     }
 
-    fn take_steps(&mut self) -> Vec<String> {
+    /// A line for each replica, with its steps since the last call.
+    pub(super) fn take_steps(&mut self) -> Vec<String> {
         let active = self.machines.iter_mut().enumerate().filter(|(_, it)| !it.handled.is_empty());
         let lines = active.map(|(id, it)| {
             let steps =

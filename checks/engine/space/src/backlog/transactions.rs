@@ -10,7 +10,7 @@ use super::replicas::Replicas;
 use super::{PATIENCE, TIMER_ROUNDS};
 
 pub(super) struct Transactions<'a> {
-    pub(super) replicas: &'a mut dyn Replicas,
+    pub(super) replicas: &'a mut Replicas,
     /// The last client id in use. Each transaction gets the next one.
     pub(super) last_client: u64,
 }

@@ -5,11 +5,11 @@
 //! has no timeouts if the scenario has none, and it keeps the limits on crashes, which often are
 //! the number of faults that the protocol tolerates.
 
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{
     Ask, Client, Environment, FaultBudget, Narrate, NetworkKind, Stability, Step, Symmetry,
     interned,
 };
-use holdfast_contract::consistency::Guarantee;
 use holdfast_search::walk::Random;
 
 use crate::model::{Cluster, Property};

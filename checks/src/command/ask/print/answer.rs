@@ -6,29 +6,25 @@ use std::io::Write;
 use std::time::Duration;
 
 use holdfast_cluster::Address;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::invariants::INTERSECTION;
-use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::GivenUp;
-use holdfast_products::Promise;
 
-use super::{DURABILITY, Report, is_on_paper};
+use super::{DURABILITY, Part, Report, is_on_paper};
 use crate::answer::Answer as Told;
 use crate::ask::Answer;
+use crate::ask::promise::Promise;
+use crate::catalog::Setting;
 use crate::catalog::program;
 use crate::command::ask::judge::flags_of;
-use crate::command::ask::names::printed;
-use crate::command::ask::placeholders::quoted;
-use crate::command::ask::product::ACCEPT;
-use crate::command::ask::promise::KEPT;
 use crate::command::ask::remarks;
 use crate::command::ask::words::cause;
 use crate::error::Failure;
-use crate::family::Setting;
 use crate::report::{Tone, happened, styled, terminal_width, wrap};
-use crate::units::{seconds, thousands};
 use crate::verdict::{Statement, Status};
-use holdfast_ask::advice::Cure;
-use holdfast_ask::safeguards::sizes_in;
+use holdfast_scenarios::decision::advice::Cure;
+use holdfast_scenarios::decision::safeguards::sizes_in;
+use holdfast_text::{seconds, thousands};
 
 /// The width of an answer: that of the narrowest usual terminal.
 const WIDTH: usize = 80;
@@ -39,18 +35,13 @@ const MOST_STEPS: usize = 14;
 /// How many of them come from the end of a calm period.
 const LAST_STEPS: usize = 4;
 
-/// The number of settings that are named as not understood.
-const MOST_UNKNOWN: usize = 12;
-
 pub(super) fn write(
     report: &Report<'_>,
     answers: &[Answer<'_>],
     status: Status,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
-    if let Some(replaced) = report.unknown.basis.and_then(|basis| basis.replaced.as_ref()) {
-        put(out, Tone::Open, replaced)?;
-    }
+    report.of_product(Part::Replaced, out)?;
     let find = |name: &str| {
         let mut about = answers.iter().filter(|answer| answer.judged.statement.name == name);
         about.find(|answer| !answer.is_of_modifying)
@@ -73,7 +64,7 @@ pub(super) fn write(
                 put(out, Tone::Bad, &format!("{}.", broken(report, answer)))?;
                 if !std::mem::replace(&mut has_told_story, true) {
                     if is_lost {
-                        causes(report, out)?;
+                        report.of_product(Part::Causes, out)?;
                     }
                     cured = report.cure(name);
                     cured.iter().try_for_each(|cured| cure(cured, out))?;
@@ -87,7 +78,7 @@ pub(super) fn write(
             }
             (Told::Undecided, answer) if report.depends_on_gaps(name) => {
                 if !is_lost && !std::mem::replace(&mut has_gaps, true) {
-                    depends(report, &statement, answer, out)?;
+                    report.of_product(Part::Depends(&statement, answer), out)?;
                 }
             }
             (Told::Undecided, _)
@@ -108,11 +99,11 @@ pub(super) fn write(
         remarks::of(report.configuration).try_for_each(|it| put(out, Tone::Open, &it))?;
     }
     if has_yes {
-        deciding(report, out)?;
+        report.of_product(Part::Deciding, out)?;
     }
-    exit_code(report, status, out)?;
-    grounds(report, cured.as_ref(), out)?;
-    if has_gaps { ask_again(report, out) } else { Ok(()) }
+    report.of_product(Part::Grounds(status, cured.as_ref()), out)?;
+    grounds(report, out)?;
+    if has_gaps { report.of_product(Part::AskAgain, out) } else { Ok(()) }
 }
 
 /// Prints each limit once that takes a *yes* away under other faults.
@@ -150,10 +141,7 @@ fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Resu
 /// Prints what the search cannot show: a known bug of the release, or that no scenario checks what
 /// was asked.
 fn unchecked(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
-    let mut kept = report.asked.iter().filter(|name| report.decision.holds(name));
-    if let Some(bug) = kept.find_map(|name| report.known_bug(name)) {
-        put(out, Tone::Open, &format!("{bug} To ask only about the design, add --{ACCEPT}."))?;
-    }
+    report.of_product(Part::KnownBug, out)?;
     let is_unchecked = |name: &&str| !report.decision.judges(name);
     let mut unchecked = Vec::from_iter(report.counted().filter(is_unchecked));
     if report.counted().next().is_none() {
@@ -167,67 +155,8 @@ fn unchecked(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Prints the deciding settings of a *yes* about a product, grouped by the query that confirms
-/// them.
-fn deciding(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
-    if report.words.product.is_none() {
-        return Ok(());
-    }
-    let (all, mut queries) = (report.deciding(), BTreeSet::new());
-    put(out, Tone::Loud, "The deciding settings, for which another value changes a yes:")?;
-    for first in all.iter().filter(|it| queries.insert(it.query)) {
-        for setting in all.iter().filter(|it| it.query == first.query) {
-            let open = match (setting.is_shown, setting.is_out_of_time) {
-                (true, _) => "",
-                (false, true) => "; the search for other values ran out of time",
-                (false, false) => "; other values are not decided",
-            };
-            writeln!(out, "  {} ({}{open})", setting.line, setting.source)?;
-        }
-        let how = first.command.map_or_else(
-            || first.query.to_owned(),
-            |[before, _, after]| format!("{before}the command below{after}"),
-        );
-        writeln!(
-            out,
-            "      {}",
-            wrap(&format!("Confirm with {how}."), width() - 6).join("\n      ")
-        )?;
-        // A command is never wrapped, so that it can be pasted.
-        if let Some([_, command, _]) = first.command {
-            writeln!(out, "        {command}")?;
-        }
-    }
-    put(out, Tone::Quiet, "This is about the design: defects of the product are not covered.")
-}
-
-/// Explains an exit code that differs from the one for a product's answer about writes.
-fn exit_code(report: &Report<'_>, status: Status, out: &mut dyn Write) -> Result<(), Failure> {
-    let kept = Promise::Kept.property(report.family.name);
-    let is_yes = report.answer(kept).is_yes();
-    let is_asked = report.words.product.is_some() && report.asked.contains(&kept);
-    let differs = if is_yes {
-        status != Status::Fine
-    } else {
-        !report.is_broken(kept) && report.asked.iter().any(|name| report.is_broken(name))
-    };
-    if !is_asked || !differs {
-        return Ok(());
-    }
-    let code = if status == Status::Truncated { 3 } else { 1 };
-    let said = format!(
-        "The exit code is {code} because of reads. To ask only about lost writes, add --property {KEPT}."
-    );
-    put(out, Tone::Loud, &said)
-}
-
 /// Prints what follows the answers.
-fn grounds(report: &Report<'_>, cured: Option<&Cure>, out: &mut dyn Write) -> Result<(), Failure> {
-    not_understood(report, out)?;
-    if let Some(gaps) = report.unknown.gaps().filter(|gaps| !gaps.skipped.is_empty()) {
-        put(out, Tone::Open, &format!("Skipped: {}.", listed(report, &gaps.skipped)))?;
-    }
-    cured.iter().try_for_each(|cured| recipe(report, cured, out))?;
+fn grounds(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     evidence(report, out)?;
     for (setting, elsewhere) in &report.idle {
         let said = format!("--{} {} changes nothing here.", setting.flag, setting.value);
@@ -238,105 +167,10 @@ fn grounds(report: &Report<'_>, cured: Option<&Cure>, out: &mut dyn Write) -> Re
 }
 
 /// A sentence, without its full stop, that says how a guarantee can be violated.
-fn broken(report: &Report<'_>, answer: &Answer<'_>) -> String {
+pub(in crate::command::ask) fn broken(report: &Report<'_>, answer: &Answer<'_>) -> String {
     let violation = answer.judged.trace.as_ref().and_then(|of| of.violation.as_ref());
     let why = violation.and_then(cause).map(|why| format!(": {}", report.words.told(why)));
     report.says(&answer.judged.statement, false) + &why.unwrap_or_default()
-}
-
-/// Prints the lines of files that lose writes.
-fn causes(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
-    match report.unknown.basis.and_then(|basis| basis.causes.as_deref()) {
-        None => Ok(()),
-        Some([]) => {
-            let scope =
-                report.unknown.basis.and_then(|basis| Some(format!(" for {}", basis.weakest()?)));
-            put(
-                out,
-                Tone::Bad,
-                &format!("No line of the files prevents it{}.", scope.unwrap_or_default()),
-            )
-        }
-        Some(lines) => put(out, Tone::Bad, &format!("Because of {}.", lines.join(" and "))),
-    }
-}
-
-/// Prints what is known about a guarantee, and that the answer depends on what files leave open.
-fn depends(
-    report: &Report<'_>,
-    statement: &Statement,
-    answer: Option<&Answer<'_>>,
-    out: &mut dyn Write,
-) -> Result<(), Failure> {
-    let Some(gaps) = report.unknown.gaps() else { return Ok(()) };
-    let known = known(report, statement, answer).filter(|_| gaps.may_be_usual);
-    let first = match (&gaps.unconfirmed, known) {
-        (Some(unconfirmed), _) => format!("Not decided: {unconfirmed}"),
-        (None, Some(known)) => format!(
-            "Not decided, but {known}. This assumes the usual value for everything that is not known"
-        ),
-        (None, None) => {
-            let said = report.says(statement, true);
-            format!("Not decided: whether {}", said.split(", ").next().unwrap_or_default())
-        }
-    };
-    put(out, Tone::Open, &format!("{first}. The answer depends on {}.", gaps.depends_on.join("; ")))
-}
-
-/// The result for the explored deployment, as a clause.
-fn known(
-    report: &Report<'_>,
-    statement: &Statement,
-    answer: Option<&Answer<'_>>,
-) -> Option<String> {
-    let (words, update) = (report.words, report.words.product?.words.update);
-    let is_violated = report.decision.is_violated(statement.name);
-    let servers = match &*words.follower {
-        _ if report.unknown.basis?.is_alone() => "on a single server".to_owned(),
-        follower @ ("standby" | "replica" | "secondary") if is_violated => {
-            format!("if there is a {follower}")
-        }
-        _ => "in a typical cluster".to_owned(),
-    };
-    let is_of_writes = statement.name == Promise::Kept.property(report.family.name);
-    if let Some(answer) = answer.filter(|_| is_violated) {
-        let said = broken(report, answer);
-        let is_failover = is_of_writes && said.ends_with(&format!("becomes {}", words.leader));
-        let said = if is_failover { said.replacen(&words.subject, "a failover", 1) } else { said };
-        return Some(format!("{servers}, {said}"));
-    }
-    let proviso = words.proviso.as_ref().map_or_else(String::new, |it| format!(", {it}"));
-    (is_of_writes && report.decision.holds(statement.name)).then(|| {
-        format!(
-            "{servers}, the settings that were understood lose no {update} in the model{proviso}"
-        )
-    })
-}
-
-/// Prints the command with placeholders, and how to fill in each.
-fn ask_again(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
-    let Some(gaps) = report.unknown.gaps() else { return Ok(()) };
-    let facts = gaps.missing.iter().filter_map(|it| Some((it.name, it.help.clone()?)));
-    let names = [
-        "The names of the settings and files that were skipped or not understood.",
-        "List only those that cannot affect the answer, separated by commas.",
-    ];
-    writeln!(out)?;
-    put(out, Tone::Loud, "To decide it, look up these facts:")?;
-    for (flag, [about, query]) in
-        facts.chain(gaps.needs_acceptance.then(|| (ACCEPT, names.map(str::to_owned))))
-    {
-        let lines = [wrap(&format!("--{flag}: {about}"), width() - 6), wrap(&query, width() - 6)];
-        writeln!(out, "  {}", lines.concat().join("\n      "))?;
-    }
-    let may_be_alone = gaps.missing.iter().any(|it| it.name == "replication" && it.help.is_some());
-    let alone = if may_be_alone {
-        " With --replication off, leave out the flags about other servers."
-    } else {
-        ""
-    };
-    put(out, Tone::Loud, &format!("Then replace the placeholders in this command.{alone}"))?;
-    Ok(writeln!(out, "  {}", gaps.command)?)
 }
 
 /// Why no search has exercised a property, if that is so.
@@ -357,17 +191,6 @@ fn cure(cure: &Cure, out: &mut dyn Write) -> Result<(), Failure> {
         format!(" Cost: {}.", cure.costs.join("; "))
     };
     put(out, Tone::Loud, &format!("To prevent it: {}.{costs}", cure.written.join("; ")))
-}
-
-/// Prints every step that a cure takes, and the command that tries these steps on servers.
-fn recipe(report: &Report<'_>, cure: &Cure, out: &mut dyn Write) -> Result<(), Failure> {
-    let Some((product, recipe)) = report.words.product.zip(cure.recipe.as_ref()) else {
-        return Ok(());
-    };
-    // Names of standbys are the user's text.
-    let settings: String = cure.settings.iter().map(|line| format!(" {}", quoted(line))).collect();
-    writeln!(out, "\nThe recipe:\n{recipe}To try it on servers:")?;
-    Ok(writeln!(out, "  {} reenact {}{settings} --rounds 50\n", program(), product.name)?)
 }
 
 /// Prints the shortest way to a violation.
@@ -463,36 +286,6 @@ fn lowered(sentence: &str) -> String {
     sentence.replace("This ", "this ")
 }
 
-/// The first of `all` entries, or with `--all` every one.
-fn listed(report: &Report<'_>, all: &[String]) -> String {
-    let all = printed(all);
-    let shown = if report.options.all { &all[..] } else { &all[..all.len().min(MOST_UNKNOWN)] };
-    match all.len() - shown.len() {
-        0 => shown.join(", "),
-        more => format!("{}, and {more} more (--all)", shown.join(", ")),
-    }
-}
-
-/// Names the settings that are not understood.
-fn not_understood(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
-    let all = report.unknown.settings;
-    if all.is_empty() {
-        return Ok(());
-    }
-    let has_yes = report
-        .asked
-        .iter()
-        .any(|name| report.decision.holds(name) && !report.misses_lost_writes(name));
-    let then = match (report.unknown.is_accepted, has_yes) {
-        (true, _) => "You have accepted that they do not matter",
-        (false, true) => {
-            "They may change the answer. If you know that they do not, add --accept-unknown"
-        }
-        (false, false) => "The answer is about the other settings",
-    };
-    put(out, Tone::Open, &format!("Not understood: {}. {then}.", listed(report, all)))
-}
-
 /// Prints what the answer rests on.
 fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let decision = report.decision;
@@ -583,7 +376,11 @@ fn conditions(report: &Report<'_>, theorems: &BTreeSet<&str>) -> String {
     if all.is_empty() { all } else { format!(" The proof assumes that {all}.") }
 }
 
-fn put(out: &mut dyn Write, tone: Tone, words: &str) -> Result<(), Failure> {
+pub(in crate::command::ask) fn put(
+    out: &mut dyn Write,
+    tone: Tone,
+    words: &str,
+) -> Result<(), Failure> {
     for line in wrap(words, width()) {
         writeln!(out, "{}", styled(tone, &line))?;
     }
@@ -591,6 +388,6 @@ fn put(out: &mut dyn Write, tone: Tone, words: &str) -> Result<(), Failure> {
 }
 
 /// The width of the terminal, as far as lines are easy to read.
-fn width() -> usize {
+pub(in crate::command::ask) fn width() -> usize {
     terminal_width().map_or(WIDTH, |width| width.clamp(40, WIDTH))
 }

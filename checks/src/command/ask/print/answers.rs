@@ -11,7 +11,7 @@ use crate::error::Failure;
 use crate::explore::End;
 use crate::report::{Tone, steps, styled};
 use crate::verdict::{Finding, Statement, Status};
-use holdfast_ask::Decision;
+use holdfast_scenarios::decision::Decision;
 
 pub(super) fn table(
     report: &Report<'_>,

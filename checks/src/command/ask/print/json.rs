@@ -9,8 +9,6 @@ use serde_json::{Value, json};
 use super::{Report, is_on_paper};
 use crate::answer::Answer as Told;
 use crate::ask::Answer;
-use crate::command::ask::basis::Basis;
-use crate::command::ask::deciding::Deciding;
 use crate::error::Failure;
 use crate::explore::End;
 use crate::report::happened;
@@ -41,10 +39,8 @@ pub(super) fn write(
     let untested = report.idle.iter().map(|(setting, _)| setting.words().join(" "));
     let broken = report.asked.iter().find(|name| report.is_broken(name));
     let cure = broken.and_then(|name| report.cure(name));
-    let cure = cure.map(|cure| {
-        let recipe = cure.recipe.map(|recipe| recipe.to_string());
-        json!({ "change": cure.written, "costs": cure.costs, "recipe": recipe })
-    });
+    let cure = cure
+        .map(|cure| json!({ "change": cure.written, "costs": cure.costs, "recipe": cure.recipe }));
     let is_proved = |name: &&&str| report.answer(name) == Told::Proved;
     let on_paper = report.asked.iter().filter(is_proved).filter(|name| is_on_paper(name));
     let given_up = report.asked.iter().filter_map(|name| {
@@ -55,15 +51,15 @@ pub(super) fn write(
     let unchecked = unchecked.map(|it| {
         json!({ "nearest": it.nearest, "changes": BTreeMap::from_iter(it.changes), "preset": it.preset })
     });
-    let answer = json!({
+    let mut answer = json!({
         "status": word(status),
         "asked": report.asked,
         "properties": properties.collect::<Vec<_>>(),
-        "modelled": report.unknown.basis.map(Basis::modelled).unwrap_or_default(),
-        "rests_on": report.unknown.basis.map(Basis::json),
-        "deciding_settings": Vec::from_iter(report.deciding().iter().map(Deciding::json)),
-        "not_understood": report.unknown.settings,
-        "known_bug": report.asked.iter().find_map(|name| report.known_bug(name)),
+        "modelled": [],
+        "rests_on": null,
+        "deciding_settings": [],
+        "not_understood": [],
+        "known_bug": null,
         "given_up": given_up.collect::<Vec<_>>(),
         "not_a_checked_design": unchecked,
         "proved_on_paper": on_paper.collect::<Vec<_>>(),
@@ -74,6 +70,7 @@ pub(super) fn write(
         "worlds": worlds.collect::<Vec<_>>(),
         "random_walks": 0,
     });
+    report.deployment.inspect(|it| it.fill_in(&mut answer, report));
     serde_json::to_writer_pretty(&mut *out, &answer).map_err(std::io::Error::from)?;
     Ok(writeln!(out)?)
 }

@@ -1,6 +1,6 @@
 //! The output of `check ask`.
 
-mod answer;
+pub(super) mod answer;
 mod answers;
 mod json;
 mod nearest;
@@ -9,61 +9,64 @@ mod scenarios;
 use std::io::{IsTerminal, Write, stdout};
 use std::time::{Duration, Instant};
 
-use holdfast_contract::consistency::Guarantee;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_contract::settings::GivenUp;
-use holdfast_products::Promise;
+use serde_json::Value;
 
-use super::basis::Basis;
-use super::deciding::Deciding;
-use super::gaps::Gaps;
 use super::options::{Format, Options};
-use super::promise::{DURABILITY, in_family, is_about_lost_writes, says};
+use super::promise::{DURABILITY, says};
 use super::question::evidence;
 use super::words::Words;
 use crate::answer::{Answer as Verdict, Evidence};
+use crate::ask::promise::{Promise, is_about_lost_writes};
 use crate::ask::{Answer, Subject, Subjects};
+use crate::catalog::Setting;
 use crate::catalog::{Configuration, Family};
 use crate::error::Failure;
-use crate::family::Setting;
+use crate::explore::Resources;
 use crate::report::{Fitted, Tone, styled};
-use crate::schedule::Resources;
 use crate::verdict::{Kind, Statement, Status};
-use holdfast_ask::Decision;
-use holdfast_ask::advice::{Cure, Search};
+use holdfast_scenarios::decision::Decision;
+use holdfast_scenarios::decision::advice::{Cure, Search};
 
-/// Finds a change of settings that makes a violated property hold.
-pub(super) type FindCure<'a> = &'a dyn Fn(Search<'_>) -> Option<Cure>;
-
-/// Finds the deciding settings of properties that hold.
-pub(super) type FindDeciding<'a> = &'a dyn Fn(&[&'static str]) -> Vec<Deciding>;
-
-/// The parts of the input that were not understood.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Unknown<'a> {
-    /// Settings and files, each with its place.
-    pub(super) settings: &'a [String],
-    /// Whether the user says that they do not matter.
-    pub(super) is_accepted: bool,
-    /// What was understood, if the question is about a product.
-    pub(super) basis: Option<&'a Basis>,
-    /// Whether the search for another server, topic or client did not finish.
-    pub(super) is_unfinished: bool,
-    /// A known bug of the release that can make reads stale.
-    pub(super) bug_in_reads: Option<&'static str>,
+/// The deployment of a database product that a question is about.
+pub(super) trait Deployment {
+    /// Whether the user has added flags of the protocol.
+    fn has_added_flags(&self) -> bool;
+    /// Whether the answer about the property `name` depends on facts that the input lacks.
+    fn depends_on_gaps(&self, name: &str) -> bool;
+    /// Whether `name` is not decided for the product, even if it holds in the model.
+    fn withholds(&self, name: &str) -> bool;
+    /// Finds a change of its settings that makes a violated property hold.
+    fn cure(&self, search: &Search<'_>) -> Option<Cure>;
+    /// Prints one part of the text.
+    fn write(
+        &self,
+        part: Part<'_>,
+        report: &Report<'_>,
+        out: &mut dyn Write,
+    ) -> Result<(), Failure>;
+    /// Sets its fields in the JSON of an `answer`.
+    fn fill_in(&self, answer: &mut Value, report: &Report<'_>);
 }
 
-impl<'a> Unknown<'a> {
-    /// What files leave open.
-    fn gaps(self) -> Option<&'a Gaps> {
-        self.basis?.gaps.as_ref()
-    }
-
-    /// Whether what holds in the model is not decided for the product.
-    fn matters(self) -> bool {
-        !self.settings.is_empty() && !self.is_accepted
-            || self.gaps().is_some()
-            || self.is_unfinished
-    }
+/// The parts of an answer that only a product has, in their order.
+#[derive(Clone, Copy)]
+#[cfg_attr(not(feature = "databases"), expect(dead_code, reason = "only products read them"))]
+pub(super) enum Part<'a> {
+    /// The settings of files that the command line replaces.
+    Replaced,
+    /// The lines of files that lose writes.
+    Causes,
+    /// That the answer about a guarantee depends on missing facts.
+    Depends(&'a Statement, Option<&'a Answer<'a>>),
+    KnownBug,
+    /// The settings on which a *yes* depends.
+    Deciding,
+    /// The exit code, what was not understood, and the steps of a cure.
+    Grounds(Status, Option<&'a Cure>),
+    /// The command that states the missing facts.
+    AskAgain,
 }
 
 /// The results, with the options for their output.
@@ -74,11 +77,10 @@ pub(super) struct Report<'a> {
     pub(super) configuration: &'a Configuration,
     /// What was read from files, and what the model leaves out.
     pub(super) notes: &'a [String],
-    pub(super) unknown: Unknown<'a>,
+    /// The product's deployment, if the question is about one.
+    pub(super) deployment: Option<&'a dyn Deployment>,
     /// The properties that the answer and the exit code are about, the most important first.
     pub(super) asked: &'a [&'static str],
-    pub(super) cure: FindCure<'a>,
-    pub(super) deciding: FindDeciding<'a>,
     pub(super) time_for_a_cure: Duration,
     pub(super) resources: &'a Resources,
     /// The properties with their subjects, most important first.
@@ -156,7 +158,7 @@ impl Report<'_> {
     }
 
     /// The answer about the property `name`.
-    fn answer(&self, name: &str) -> Verdict {
+    pub(super) fn answer(&self, name: &str) -> Verdict {
         let (found, is_open) = (evidence(self.decision, name), self.depends_on_gaps(name));
         Verdict::of(Evidence {
             violation: found.violation.filter(|_| !is_open),
@@ -182,20 +184,19 @@ impl Report<'_> {
     /// Whether the answer about `name` depends on missing information. If the answer about writes
     /// does, the other answers wait for it.
     fn depends_on_gaps(&self, name: &str) -> bool {
-        let Some(gaps) = self.unknown.gaps() else { return false };
-        let is_open = |name| gaps.certain.iter().all(|it| in_family(it, self.family.name) != name);
+        let is_open = |name| self.deployment.is_some_and(|it| it.depends_on_gaps(name));
         let kept = Promise::Kept.property(self.family.name);
         is_open(name) || self.asked.contains(&kept) && is_open(kept)
     }
 
     /// Whether the answer about `name` is *no*.
-    fn is_broken(&self, name: &str) -> bool {
+    pub(super) fn is_broken(&self, name: &str) -> bool {
         matches!(self.answer(name), Verdict::Fails(_))
     }
 
     /// Whether a product's reads miss lost writes, in runs that the worlds for `name` may be too
     /// small for.
-    fn misses_lost_writes(&self, name: &str) -> bool {
+    pub(super) fn misses_lost_writes(&self, name: &str) -> bool {
         let has_one_log = !["leaderless", "multi-leader"].contains(&self.family.name);
         let kept = Promise::Kept.property(self.family.name);
         let is_lost = self.decision.is_violated(kept) && !self.depends_on_gaps(kept);
@@ -204,7 +205,7 @@ impl Report<'_> {
 
     /// Whether `name` is not said to hold of the product, even if it holds in the explored worlds.
     fn is_withheld(&self, name: &str) -> bool {
-        self.unknown.matters() || self.misses_lost_writes(name) || self.known_bug(name).is_some()
+        self.deployment.is_some_and(|it| it.withholds(name)) || self.misses_lost_writes(name)
     }
 
     /// The limit that takes `name` away under other faults than those of the question. If it is the
@@ -222,19 +223,9 @@ impl Report<'_> {
             .filter(|_| self.answer(name).is_yes())
     }
 
-    /// A known bug of the release that can violate `name`, unless the user has accepted the
-    /// release.
-    fn known_bug(&self, name: &str) -> Option<&'static str> {
-        self.unknown
-            .bug_in_reads
-            .filter(|_| Guarantee::called(name).is_some() && !self.unknown.is_accepted)
-    }
-
-    /// The settings on which the guarantees depend that are answered with *yes*.
-    fn deciding(&self) -> Vec<Deciding> {
-        let kept: Vec<_> =
-            self.asked.iter().copied().filter(|it| self.answer(it).is_yes()).collect();
-        if kept.is_empty() { Vec::new() } else { (self.deciding)(&kept) }
+    /// Prints a `part` of the answer about a product.
+    fn of_product(&self, part: Part<'_>, out: &mut dyn Write) -> Result<(), Failure> {
+        self.deployment.map_or(Ok(()), |it| it.write(part, self, out))
     }
 
     /// Prints every property and every world.
@@ -267,7 +258,7 @@ impl Report<'_> {
     }
 
     /// Whether the guarantee that `statement` makes is kept, as a sentence without its full stop.
-    fn says(&self, statement: &Statement, is_kept: bool) -> String {
+    pub(super) fn says(&self, statement: &Statement, is_kept: bool) -> String {
         says(self.words, self.family, statement, is_kept)
     }
 
@@ -293,7 +284,11 @@ impl Report<'_> {
         let Self { family, resources, options, .. } = *self;
         let violated_in = self.decision.violated_in(property).filter(|_| !options.no_advice)?;
         let until = Instant::now() + self.time_for_a_cure;
-        (self.cure)(Search::new(family, (property, violated_in), resources, until))
+        let search = Search::new(family, (property, violated_in), resources, until);
+        match self.deployment {
+            Some(deployment) => deployment.cure(&search),
+            None => search.one_setting(self.configuration),
+        }
     }
 
     /// The rank of a property; 0 is the most important.

@@ -5,7 +5,7 @@ use std::io::Write;
 use std::path::Path;
 
 use super::Report;
-use crate::ask::Workload;
+use crate::ask::Attempt;
 use crate::command::saved::Saved;
 use crate::describe;
 use crate::error::Failure;
@@ -18,7 +18,7 @@ use crate::verdict::{Judged, Judgement};
 
 /// The nearest counterexample: the shortest one to the most important violated property.
 pub(super) struct Nearest<'a> {
-    workload: &'a Workload,
+    workload: &'a Attempt,
     judged: &'a Judged,
     trace: &'a Trace,
 }
@@ -50,7 +50,7 @@ impl Report<'_> {
             ("Network", describe::network(workload.environment.network).to_owned()),
             ("Clients", describe::clients(workload.clients).join(". ")),
         ];
-        let (case, question) = (workload.case.clone(), self.says(&judged.statement, false));
+        let (case, question) = (workload.scenario.clone(), self.says(&judged.statement, false));
         open(Exhibit { case, question, situation, findings: vec![(*judged).clone()] }, out)
     }
 
@@ -60,7 +60,7 @@ impl Report<'_> {
         let saved = Saved::new(name, self.configuration);
         let smallest = |Nearest { workload, judged, trace, .. }: Nearest<'_>| {
             let violated = (judged.statement.name, trace);
-            saved.smallest(&workload.case, violated, self.resources, |one| self.is_asked(one))
+            saved.smallest(&workload.scenario, violated, self.resources, |one| self.is_asked(one))
         };
         let largest = || {
             let all = self.decision.found();

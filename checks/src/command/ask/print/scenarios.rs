@@ -3,17 +3,17 @@
 
 use std::io::Write;
 
-use crate::ask::{Workload, missed};
+use crate::ask::{Attempt, missed};
 use crate::describe::{clients, faults, network};
 use crate::error::Failure;
 use crate::explore::End;
 use crate::report::{Tone, styled};
-use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Judgement};
+use holdfast_text::{seconds, thousands};
 
 /// Prints a workload, and how far it was explored.
 pub(super) fn describe(
-    workload: &Workload,
+    workload: &Attempt,
     judgement: &Judgement,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {

@@ -4,13 +4,15 @@
 
 use holdfast_cluster::{Environment, Tier, Verdict};
 use holdfast_contract::settings::checked::{Checked, CheckedDesign, Knob};
-use holdfast_contract::settings::limits::Limit;
-use holdfast_family::family::Protocols;
 
-use crate::catalog::{Entry, Family};
+use crate::catalog::{AnyScenario, Family};
 use crate::describe::faults;
 use crate::report::{cell, markdown_table};
 use crate::syntax::Syntax;
+use holdfast_cluster::definition::WITHOUT;
+use holdfast_cluster::erased::Erased;
+use holdfast_contract::settings::GivenUp;
+use holdfast_text::capitalised;
 
 /// The kinds of faults that a theorem must cover to be cited for nodes. A theorem holds for any
 /// number of each kind.
@@ -19,12 +21,12 @@ const FAULTS: Environment =
 
 /// A table for each guarantee, with the evidence for its properties. `nodes` is the default
 /// configuration of nodes.
-pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
+pub(super) fn promises(nodes: &Erased, family: &Family) -> String {
     let (mut tables, alone) = (Vec::new(), family.alone());
-    for promise in P::promises() {
+    for promise in &family.promises {
         let rows = promise.properties.iter().map(|property| {
             let name = property.name;
-            let elsewhere = if promise.is_generated() {
+            let elsewhere = if promise.is_generated {
                 "Checked by the generated scenarios."
             } else if alone.iter().any(|world| world.property(name).is_ok()) {
                 "Explored by the [single-replica check](../internals/single-replica-check.md)."
@@ -66,9 +68,8 @@ pub(super) fn designs(checked: &Checked) -> String {
 }
 
 /// A table with a row for each condition under which guarantees are given up.
-pub(super) fn limits<P: 'static>(all: impl Iterator<Item = &'static Limit<P>>) -> String {
-    let rows = all.map(|limit| {
-        let limit = Vec::from_iter(limit.given_up());
+pub(super) fn limits(all: &[Vec<GivenUp>]) -> String {
+    let rows = all.iter().map(|limit| {
         let shown = limit.chunk_by(|one, other| one.scenario == other.scenario).map(|same| {
             let names = Vec::from_iter(same.iter().map(|it| format!("`{}`", it.property)));
             format!("{} (`{}`)", names.join(", "), same[0].scenario)
@@ -80,12 +81,12 @@ pub(super) fn limits<P: 'static>(all: impl Iterator<Item = &'static Limit<P>>) -
     markdown_table(&["setting", "if", "given up (counterexample)"], 0..0, rows)
 }
 
-fn proved<P: Protocols>(nodes: &P, family: &Family, property: &str) -> Option<String> {
-    if let Some(theorem) = nodes.theorem(property, &FAULTS, &[]) {
+fn proved(nodes: &Erased, family: &Family, property: &str) -> Option<String> {
+    if let Some(theorem) = (family.proof)(nodes, property, &FAULTS, &[]) {
         return Some(format!("**Proved** for nodes by `{}`.", theorem.name));
     }
     family.entries().find_map(|entry| {
-        let (_, theorem) = entry.proved.iter().find(|(name, _)| *name == property)?;
+        let (_, theorem) = entry.proved().into_iter().find(|(name, _)| *name == property)?;
         Some(format!("Proved for the settings of `{}` by `{}`.", entry.name, theorem.name))
     })
 }
@@ -93,15 +94,15 @@ fn proved<P: Protocols>(nodes: &P, family: &Family, property: &str) -> Option<St
 /// A sentence that counts the quick scenarios in which `property` holds. It names the one with the
 /// fewest changed settings, and among those the one with the most kinds of faults.
 fn explored(family: &Family, property: &str) -> Option<String> {
-    let holds = |entry: &&Entry| {
+    let holds = |entry: &&AnyScenario| {
         let mut claims = entry.claims.iter();
         entry.tier == Tier::Quick
-            && entry.without.is_empty()
+            && entry.without().is_empty()
             && claims.any(|(of, verdict)| of.name == property && *verdict == Verdict::Holds)
     };
     let holding: Vec<_> = family.entries().filter(holds).collect();
-    let kinds = |entry: &Entry| faults(&entry.environment).matches(", ").count();
-    let entry = holding.iter().min_by_key(|of| (of.settings.len(), usize::MAX - kinds(of)))?;
+    let kinds = |entry: &AnyScenario| faults(&entry.environment).matches(", ").count();
+    let entry = holding.iter().min_by_key(|of| (of.settings().len(), usize::MAX - kinds(of)))?;
     let others = match holding.len() - 1 {
         0 => String::new(),
         1 => " and in 1 more scenario".to_owned(),
@@ -112,14 +113,15 @@ fn explored(family: &Family, property: &str) -> Option<String> {
 
 /// A table with the function that implements each safeguard, and a scenario that fails without the
 /// safeguard.
-pub(super) fn safeguards<P: Protocols>(family: &Family, sources: &Syntax) -> String {
-    let rows = P::SAFEGUARDS.iter().zip(P::ABOUT_SAFEGUARDS).zip(&family.safeguards);
-    let rows = rows.map(|((safeguard, about), name)| {
-        let asked = format!("Safeguard::{safeguard:?})");
+pub(super) fn safeguards(family: &Family, sources: &Syntax) -> String {
+    let without = family.settings.iter().filter_map(|it| it.find(WITHOUT));
+    let rows = without.flat_map(|it| it.names.iter().zip(&it.meanings)).map(|(name, about)| {
+        let asked = format!("Safeguard::{})", String::from_iter(name.split('-').map(capitalised)));
         let place = sources.functions.iter().find(|function| function.body.contains(&asked));
         let place = place.map(|function| format!(" ({})", function.link())).unwrap_or_default();
-        let mut without: Vec<_> = family.entries().filter(|of| of.without.contains(name)).collect();
-        without.sort_by_key(|entry| entry.without.len());
+        let mut without: Vec<_> =
+            family.entries().filter(|of| of.without().contains(name)).collect();
+        without.sort_by_key(|entry| entry.without().len());
         let counterexample = without.iter().find_map(|entry| {
             entry.claims.iter().rev().find_map(|(of, verdict)| {
                 let Verdict::Violated { steps } = verdict else { return None };

@@ -8,34 +8,15 @@ mod types;
 
 use std::path::Path;
 
-use holdfast_family::family::Protocols;
-
-use crate::catalog::{families, family};
+use crate::catalog::{Family, families, family};
 use crate::error::Failure;
 use crate::syntax::Syntax;
 use crate::vectors::SPECIFIED;
+use holdfast_cluster::erased::Erased;
 use rules::Rules;
 
 /// The size of the cluster whose default settings the specifications describe.
 const NODES: u8 = 3;
-
-type Part = fn(&Path, &str, &[String]) -> Result<String, Failure>;
-
-/// The protocols that nodes run, by their folders below `models/`.
-const PROTOCOLS: &[(&str, Part)] = &[
-    #[cfg(feature = "single-leader")]
-    ("single-leader", part::<holdfast_single_leader::SingleLeader>),
-    #[cfg(feature = "leaderless")]
-    ("leaderless", part::<holdfast_leaderless::Leaderless>),
-    #[cfg(feature = "convergent")]
-    ("multi-leader/convergent", part::<holdfast_convergent::Convergent>),
-    #[cfg(feature = "certification")]
-    ("multi-leader/certification", part::<holdfast_certification::Certification>),
-    #[cfg(feature = "home-region")]
-    ("multi-leader/home-region", part::<holdfast_home_region::HomeRegion>),
-    #[cfg(feature = "locking")]
-    ("multi-leader/locking", part::<holdfast_locking::Locking>),
-];
 
 /// A table of `fields` of types in the sources at `path`, or of the `types` that they refer to.
 pub(super) fn declared(
@@ -50,41 +31,30 @@ pub(super) fn declared(
 
 /// The part of the specification of `protocol` that `words` name.
 pub(super) fn specified(root: &Path, protocol: &str, words: &[String]) -> Result<String, Failure> {
-    let Some((_, part)) = PROTOCOLS.iter().find(|(name, _)| *name == protocol) else {
+    let Some(specified) = SPECIFIED.iter().find(|it| it.folder == protocol) else {
         return Err(Failure::Usage(format!("nodes run no protocol called {protocol}")));
     };
-    part(root, protocol, words)
-}
-
-fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<String, Failure> {
     let sources = Syntax::read(root, &format!("models/{protocol}/src/machine"))?;
-    let deployment = P::deployment().expect("nodes run it");
-    let nodes = deployment.read(NODES, &[]).map_err(|misfit| Failure::Usage(misfit.to_string()))?;
-    // `Family::of::<P>()` would compile the protocol's checks a second time.
     let families = families();
-    let family = family(&families, P::NAME)?;
-    let linked = || {
-        let examples =
-            SPECIFIED.iter().find(|it| it.folder == protocol).map(|it| it.examples(root));
-        Ok::<_, Failure>(
-            Rules::of(&sources)?.with_examples(examples.transpose()?.unwrap_or_default()),
-        )
-    };
+    let family = family(&families, specified.family)?;
+    let deployment = family.deployment.as_ref().expect("nodes run it");
+    let nodes = (deployment.read)(NODES, &[]).map_err(|it| Failure::Usage(it.to_string()))?;
+    let linked = || Ok::<_, Failure>(Rules::of(&sources)?.with_examples(specified.examples(root)?));
     match words.split_first().map(|(part, rest)| (part.as_str(), rest)) {
         Some(("page", [])) => linked()?.first_page(),
         Some(("rules", wanted)) => Ok(linked()?.others(wanted)),
         Some(("defaults", [])) => {
-            let settings = deployment.settings().iter();
+            let settings = deployment.settings.iter();
             let chosen =
                 settings.filter_map(|of| Some(format!("`{} {}`", of.name, of.get(&nodes)?)));
             Ok(chosen.collect::<Vec<_>>().join(", ") + ".\n")
         }
-        Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(&nodes)),
+        Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(family, &nodes)),
         Some(("promises", [])) => Ok(evidence::promises(&nodes, family)),
         Some(("designs", [])) => Ok(evidence::designs(&deployment.checked)),
-        Some(("limits", [])) => Ok(evidence::limits(deployment.limits.iter().copied().flatten())),
-        Some(("hazards", [])) => Ok(evidence::limits(deployment.hazards.iter())),
-        Some(("safeguards", [])) => Ok(evidence::safeguards::<P>(family, &sources)),
+        Some(("limits", [])) => Ok(evidence::limits(&deployment.limits)),
+        Some(("hazards", [])) => Ok(evidence::limits(&deployment.hazards)),
+        Some(("safeguards", [])) => Ok(evidence::safeguards(family, &sources)),
         Some(("theorems", chosen)) => theorems::presented(family, chosen),
         Some(_) | None => Err(Failure::Usage(
             "a specification has a page, rules, defaults, settings, promises, designs, limits, hazards, safeguards and theorems"
@@ -95,12 +65,12 @@ fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<S
 
 /// The settings that "Other settings" must describe: each named value that differs from the default
 /// in `nodes`, and each setting whose values have no names, such as a number.
-fn other_settings<P: Protocols>(nodes: &P) -> Vec<String> {
-    let settings = P::table().map(|table| table.settings).unwrap_or_default();
+fn other_settings(family: &Family, nodes: &Erased) -> Vec<String> {
+    let settings = family.settings.iter().flat_map(|table| &table.settings);
     let mut others = Vec::new();
     // Safeguards have a table of their own, and the log below another protocol has its own
     // specification.
-    for setting in settings.iter().filter(|of| of.name != "without" && !of.is_of_part) {
+    for setting in settings.filter(|of| of.name != "without" && !of.is_of_part) {
         let values = setting.names.iter().filter(|value| **value != setting.text(nodes));
         others.extend(values.map(|value| format!("{} {value}", setting.name)));
         others.extend(setting.names.is_empty().then(|| setting.name.to_owned()));

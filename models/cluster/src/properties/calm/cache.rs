@@ -12,9 +12,9 @@ use rustc_hash::FxBuildHasher;
 
 use super::pause::{Pause, Paused, Pauses, Reads, Start};
 use crate::{Client, Cluster, Environment, Room, Shared};
-use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId};
+use holdfast_reference::consistency::History;
 
 /// The number of entries after which a table starts anew. Each takes less than a kilobyte.
 const MOST_ENTRIES: usize = 1 << 17;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_contract::consistency::Record;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId};
+use holdfast_reference::consistency::Record;
 use holdfast_reference::{
     missing_despite_local_resets, missing_unseen, missing_update, shows_only_acknowledged,
 };

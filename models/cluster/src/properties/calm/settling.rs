@@ -11,9 +11,9 @@ use crate::model::fixed_order::FixedOrderRun;
 use crate::model::recording::Event;
 use crate::properties::view::Rules;
 use crate::{Place, Room, Shared, View, Watch};
-use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Context, Operation, ReplicaId, ReplicaSet};
+use holdfast_reference::consistency::History;
 
 /// The calm periods that start from one state.
 pub(super) struct Periods<'a, P: Protocol> {

@@ -25,7 +25,7 @@ use holdfast_prove::refinement::{Refinement, Side};
 
 use super::{QUORUM_READS, QUORUM_REGISTER};
 use crate::{Leaderless, Message, Register, Stage};
-use holdfast_leaderless_theorems::state::OWN;
+use holdfast_theorems::leaderless::state::OWN;
 use machine::{Attempt, Step, newest};
 use things::Things;
 

@@ -10,7 +10,7 @@ use holdfast_prove::refinement::{Account, Side, Thing};
 
 use super::machine::{Attempt, Step};
 use crate::proof::{ReadQuorum, Replica, Request, Version, WriteQuorum};
-use holdfast_leaderless_theorems::state::Value;
+use holdfast_theorems::leaderless::state::Value;
 
 /// The account of a step at one key, with the things that it has named.
 pub(super) struct Things<'a> {

@@ -3,8 +3,8 @@
 
 use crate::{Certification, Replica};
 use holdfast_cluster::View;
+use holdfast_cluster::consistency::OperationId;
 use holdfast_cluster::judging::Converging;
-use holdfast_contract::consistency::OperationId;
 use holdfast_contract::vocabulary::{
     Author, Command, Executed, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId,
     ReplicaSet, StateMachine,

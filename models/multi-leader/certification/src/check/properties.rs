@@ -5,9 +5,9 @@ use super::predicates::{
     decide_alike, decisions, is_in_hand, is_kept, leads_to, memories, misses, stores,
 };
 use crate::Certification;
+use holdfast_cluster::consistency::Anomaly;
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, is_counter, keys};
 use holdfast_cluster::{Property, Subject, common_properties, expect_that, properties};
-use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation, Outcome};
 
 common_properties! { for Certification;

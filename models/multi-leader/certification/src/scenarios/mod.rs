@@ -16,6 +16,7 @@ mod reads;
 use super::{Certificate, Certification, Safeguard, SnapshotRule};
 use crate::check::properties::*;
 use crate::check::witnesses::*;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::script::{
     add, client, client_with_token, compare_and_set, delete, read, take, transact, write,
 };
@@ -23,7 +24,6 @@ use holdfast_cluster::workloads::{
     ADD_ANYWHERE, ON_CALL, PACKET, THREE_COUNT, TWO_COUNT, WRITE_AND_READ_TWICE,
 };
 use holdfast_cluster::{Ask, At, Client, Environment, Property, Section, Step, scenarios};
-use holdfast_contract::consistency::Guarantee;
 use holdfast_single_leader::{
     self as single_leader, AckMeans, AckRule, Election, ReadRule, SingleLeader,
 };

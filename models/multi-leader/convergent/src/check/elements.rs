@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::predicates::{Moment, all_cells, cells, events};
 use crate::machine::event::{Change, Stamp};
 use crate::{Cell, Element, Propagation, Replica, Text, Topology};
+use holdfast_cluster::consistency::{OperationId, Record};
 use holdfast_cluster::judging::durable_of;
-use holdfast_contract::consistency::{OperationId, Record};
 use holdfast_contract::vocabulary::{Dot, Edit, Key, Operation, Outcome, Place, Value};
 
 /// The updates whose values `replica` shows in registers and sets.

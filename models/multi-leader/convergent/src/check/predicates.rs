@@ -5,8 +5,8 @@ use crate::machine::event::{Change, Event};
 use crate::machine::register::Version;
 use crate::{Cell, Convergent, Durable, Replica};
 use holdfast_cluster::View;
+use holdfast_cluster::consistency::{OperationId, has_seen};
 use holdfast_cluster::judging::{Converging, Remembering, durable_of, pairs};
-use holdfast_contract::consistency::{OperationId, has_seen};
 use holdfast_contract::vocabulary::{
     Author, Context, Dot, Key, Operation, Outcome, ReplicaId, Value,
 };

@@ -1,9 +1,8 @@
-//! Links the state machine to its theorems, which are in the package
-//! `holdfast-convergent-theorems`.
+//! Links the state machine to its theorems, which are in the package `holdfast-theorems`.
 //!
 //! `refinement` maps each step of a replica to the actions of a theorem.
 
 mod coverage;
 pub(crate) mod refinement;
 
-pub use holdfast_convergent_theorems::{CONVERGENCE, Replica, Update};
+pub use holdfast_theorems::convergent::{CONVERGENCE, Replica, Update};

@@ -26,13 +26,13 @@ mod typing;
 use super::{Clock, Convergent, CounterRule, Delivery, RegisterRule, Safeguard, Ties};
 use crate::check::properties::*;
 use crate::check::witnesses::*;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::script::{
     add, client, client_with_context, compare_and_set, delete, read, read_anywhere, take, write,
     write_anywhere,
 };
 use holdfast_cluster::workloads::{ADD_ANYWHERE, ONE_WRITE, PACKET};
 use holdfast_cluster::{Client, Environment, Property, Section, Step, scenarios};
-use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
 pub static SECTIONS: &[Section<Convergent>] = &[

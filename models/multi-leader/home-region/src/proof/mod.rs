@@ -1,8 +1,7 @@
-//! Links the state machine to its theorems, which are in the package
-//! `holdfast-home-region-theorems`.
+//! Links the state machine to its theorems, which are in the package `holdfast-theorems`.
 //!
 //! `refinement` maps each step of a replica to the actions of a theorem.
 
 mod refinement;
 
-pub use holdfast_home_region_theorems::ONE_HOME;
+pub use holdfast_theorems::home_region::ONE_HOME;

@@ -15,7 +15,7 @@ use holdfast_contract::vocabulary::{Epoch, Key, Operation, ReplicaId};
 use holdfast_prove::refinement::{Account, Refinement, Side, Thing};
 
 use crate::{Change, Durable, Entry, HomeRegion, Message, Record, Stamp};
-use holdfast_home_region_theorems::theorem::{self as sort, ONE_HOME, OWN};
+use holdfast_theorems::home_region::theorem::{self as sort, ONE_HOME, OWN};
 
 /// What an entry or a state says of a key: the home of an epoch, and a version with which it may
 /// begin.

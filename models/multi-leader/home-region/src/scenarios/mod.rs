@@ -23,12 +23,12 @@ mod silence;
 use super::{Disaster, HomeRegion, Homing, ReadRule, Safeguard};
 use crate::check::properties::*;
 use crate::check::witnesses::*;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::script::{
     add, add_anywhere, client, client_with_token, compare_and_set, delete, read, write,
 };
 use holdfast_cluster::workloads::{ADD_ANYWHERE, ALL_SORTS};
 use holdfast_cluster::{Client, Environment, Property, Section, Step, scenarios};
-use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
 pub static SECTIONS: &[Section<HomeRegion>] = &[

@@ -3,9 +3,9 @@
 
 use crate::machine::state::{Durable, Transaction};
 use crate::{Locking, Replica};
+use holdfast_cluster::consistency::{History, OperationId, Record};
 use holdfast_cluster::judging::{Converging, Remembering, counted, pairs};
 use holdfast_cluster::{View, probe};
-use holdfast_contract::consistency::{History, OperationId, Record};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
     Author, ClientId, Key, Operation, Outcome, ReplicaId, Request, RequestId, Value,

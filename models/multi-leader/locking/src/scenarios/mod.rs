@@ -18,12 +18,12 @@ mod reads;
 use super::{Conflict, LockLife, Locking, ReadRule, Safeguard};
 use crate::check::properties::*;
 use crate::check::witnesses::*;
+use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::script::{add, add_anywhere, client, compare_and_set, delete, read, write};
 use holdfast_cluster::workloads::{
     ADD_ANYWHERE, ALL_SORTS, PACKET, THREE_COUNT, TWO_COUNT, WRITE_AND_READ_TWICE,
 };
 use holdfast_cluster::{Client, Environment, Property, Section, scenarios};
-use holdfast_contract::consistency::Guarantee;
 
 /// Every scenario, by subject.
 pub static SECTIONS: &[Section<Locking>] = &[

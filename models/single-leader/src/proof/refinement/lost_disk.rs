@@ -12,7 +12,7 @@ use holdfast_prove::refinement::{Side, Thing};
 use super::things::Things;
 use super::{Machine, Step, Theorem};
 use crate::{Durable, Message, Rejoin, SingleLeader};
-use holdfast_single_leader_theorems::vocabulary as sort;
+use holdfast_theorems::single_leader::vocabulary as sort;
 
 fn either(step: &Handled<'_, SingleLeader>, holds: impl Fn(Machine<'_>) -> bool) -> bool {
     [step.before, step.after].into_iter().filter_map(Machine::of).any(holds)

@@ -28,13 +28,13 @@ use crate::{
     AckRule, Durable, Leader, Message, Participant, PendingRead, PendingUpdate, Remembered,
     Replica, Role, SingleLeader,
 };
-use holdfast_single_leader_theorems::in_sync::IN_SYNC_SET;
-use holdfast_single_leader_theorems::joint::JOINT_CONSENSUS;
-use holdfast_single_leader_theorems::log::OWN;
-use holdfast_single_leader_theorems::raft::RAFT;
-use holdfast_single_leader_theorems::recovery::{self, RAFT_RECOVERY};
-use holdfast_single_leader_theorems::replicated_log::REPLICATED_LOG;
-use holdfast_single_leader_theorems::synchronous::SYNCHRONOUS;
+use holdfast_theorems::single_leader::in_sync::IN_SYNC_SET;
+use holdfast_theorems::single_leader::joint::JOINT_CONSENSUS;
+use holdfast_theorems::single_leader::log::OWN;
+use holdfast_theorems::single_leader::raft::RAFT;
+use holdfast_theorems::single_leader::recovery::{self, RAFT_RECOVERY};
+use holdfast_theorems::single_leader::replicated_log::REPLICATED_LOG;
+use holdfast_theorems::single_leader::synchronous::SYNCHRONOUS;
 use things::{Appended, Chain, Things};
 
 /// The theorem whose quorums are those of a configuration.

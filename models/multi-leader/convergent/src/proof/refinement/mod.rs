@@ -23,7 +23,7 @@ use super::CONVERGENCE;
 use crate::{
     Answered, Cell, Change, Convergent, Delivery, Durable, Event, Kind, Message, RegisterRule,
 };
-use holdfast_convergent_theorems::state::OWN;
+use holdfast_theorems::convergent::state::OWN;
 use item::{Item, Slot};
 use things::Things;
 

@@ -13,7 +13,7 @@ use holdfast_prove::refinement::{Account, Side, Thing};
 use super::item::{Item, Slot};
 use crate::proof::{Replica, Update};
 use crate::{Change, Convergent, Delivery, Event, Kind, RegisterRule};
-use holdfast_convergent_theorems::state;
+use holdfast_theorems::convergent::state;
 
 /// The account of a step, with the things that it has named.
 pub(super) struct Things<'a> {

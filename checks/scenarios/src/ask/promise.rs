@@ -1,0 +1,54 @@
+//! The guarantees that people ask about most, with their names in each protocol.
+
+/// A guarantee to clients that people ask every product for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Promise {
+    /// Acknowledged updates are kept.
+    Kept,
+    /// A client reads its own updates.
+    Own,
+    /// Reads are linearizable.
+    Fresh,
+}
+
+impl Promise {
+    /// All guarantees, the most important first.
+    pub const ALL: [Self; 3] = [Self::Kept, Self::Own, Self::Fresh];
+
+    /// The title of a column.
+    #[must_use]
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Kept => "Keeps every acknowledged write",
+            Self::Own => "Clients read their own writes",
+            Self::Fresh => "No read is stale, or undone later",
+        }
+    }
+
+    /// The property that states the guarantee for a family of protocols.
+    #[must_use]
+    pub fn property(self, family: &str) -> &'static str {
+        match (self, family) {
+            (Self::Kept, "multi-leader") => "no-write-gives-way-unseen",
+            (Self::Kept, "multi-leader-certification") => {
+                "acknowledged-transactions-are-remembered"
+            }
+            (Self::Kept, _) => "no-acknowledged-update-is-lost",
+            (Self::Own, _) => "read-your-writes",
+            (Self::Fresh, _) => "linearizable",
+        }
+    }
+}
+
+/// Whether `name` is some family's name for keeping writes.
+#[must_use]
+pub fn is_about_lost_writes(name: &str) -> bool {
+    let families = ["single-leader", "multi-leader", "multi-leader-certification"];
+    families.iter().any(|other| Promise::Kept.property(other) == name)
+}
+
+/// The name in `family` of the property that another family calls `name`.
+#[must_use]
+pub fn in_family<'a>(name: &'a str, family: &str) -> &'a str {
+    if is_about_lost_writes(name) { Promise::Kept.property(family) } else { name }
+}

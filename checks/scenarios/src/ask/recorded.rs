@@ -1,0 +1,36 @@
+//! Builds the scenario of a run that real nodes have recorded.
+
+use holdfast_cluster::consistency::Guarantee;
+use holdfast_cluster::{Client, Environment, NetworkKind, Property, Workload};
+
+use crate::ask::{Attempt, Promises, Question, World};
+use crate::error::Failure;
+
+/// Builds the workload for a run that violated `guarantee`, with the fault budget of `world`.
+///
+/// # Errors
+/// If a limit names a replica that does not exist.
+pub(crate) fn recorded(
+    world: &World,
+    question: &Question,
+    guarantee: Guarantee,
+    clients: &[Client],
+) -> Result<Attempt, Failure> {
+    // Clocks advance in every run.
+    let is_given = |name: &str| name != "ticks" && name != "clock-skew";
+    let grown = world.grown(question.triggers, is_given);
+    let world = grown.as_ref().unwrap_or(world);
+    let environment = Environment {
+        network: NetworkKind::AtMostOnce,
+        forgets: true,
+        ..world.environment(question.replicas, question.spared)?
+    };
+    let clients = clients.iter().map(|client| Client { session: question.session, ..*client });
+    // The leak is bounded, because there is one run in the life of a process.
+    let workload = Workload { environment, clients: Box::leak(clients.collect()) };
+    // The first property is about lost updates, the usual cause.
+    let properties = question.about_acknowledged.iter().take(1).copied();
+    let properties = properties.chain([Property::guarantee(guarantee)]).collect();
+    let promises = Promises { properties, witnesses: vec![question.witnesses.acknowledged] };
+    Ok(Attempt::new(question, "recorded", workload, vec![promises]))
+}

@@ -1,0 +1,223 @@
+//! The catalogue lists the protocol families, and groups the scenarios of each into sections. A
+//! family is one protocol with all its settings and scenarios.
+
+pub mod runs;
+pub mod variant;
+
+use std::ops::Deref;
+
+use holdfast_cluster::definition::{AnyDefinition, WITHOUT};
+use holdfast_cluster::interned;
+use holdfast_contract::settings::Design;
+use holdfast_text::unknown;
+
+use crate::alone::{self, ALONE, Wanted};
+pub use crate::configuration::{Choice, Configuration};
+use crate::error::Failure;
+use crate::generated::{Generated, SEPARATOR};
+pub use crate::scenario::AnyScenario;
+use crate::scenario::RELAXED;
+pub use crate::setting::{Setting, differences, read};
+use crate::verdict::Statement;
+use runs::RandomRuns;
+use variant::Variant;
+
+/// One protocol with all its settings and scenarios. It dereferences to its definition.
+#[derive(Debug)]
+pub struct Family {
+    /// What the protocol says about itself.
+    pub definition: &'static AnyDefinition,
+    /// The sections of scenarios, in the order of the report.
+    pub sections: Vec<Section>,
+    /// All invariants and liveness properties, whether or not a scenario checks them.
+    pub properties: Vec<Statement>,
+    /// The three invariants, if the protocol has the shared predicates.
+    pub invariants: Vec<Statement>,
+    /// Its rows in the table of designs.
+    pub designs: Vec<Design<Vec<Setting>>>,
+}
+
+impl Deref for Family {
+    type Target = AnyDefinition;
+
+    fn deref(&self) -> &AnyDefinition {
+        self.definition
+    }
+}
+
+/// A group of scenarios about one subject.
+#[derive(Debug)]
+pub struct Section {
+    /// The heading in reports.
+    pub title: &'static str,
+    /// The scenarios, in the order of the report.
+    pub entries: Vec<AnyScenario>,
+}
+
+impl Family {
+    /// The family of a protocol.
+    #[must_use]
+    pub fn of(definition: &'static AnyDefinition) -> Self {
+        let sections = definition.sections.iter().map(|section| {
+            let each = section.scenarios.iter();
+            let entries = each.map(|it| AnyScenario::of(definition, section.title, it)).collect();
+            Section { title: section.title, entries }
+        });
+        let designs = definition.designs.iter().map(|it| {
+            let settings = differences(definition.settings.as_ref(), &it.settings);
+            Design::new(it.name, it.title, it.about, settings)
+        });
+        Self {
+            definition,
+            sections: sections.collect(),
+            properties: definition.properties.iter().map(Statement::of).collect(),
+            invariants: definition.invariants.iter().map(Statement::of).collect(),
+            designs: designs.collect(),
+        }
+    }
+
+    /// The safeguards that a scenario can switch off.
+    #[must_use]
+    pub fn safeguards(&self) -> &[&'static str] {
+        self.settings.as_ref().and_then(|it| it.find(WITHOUT)).map_or(&[], |it| &it.names)
+    }
+
+    /// The configuration with these settings, limits and faults, each with its value. All others
+    /// have their defaults.
+    ///
+    /// # Errors
+    /// If there is no such setting or value, or if they do not fit together.
+    pub fn configured<N: AsRef<str>, V: Into<String>>(
+        &self,
+        settings: impl IntoIterator<Item = (N, V)>,
+    ) -> Result<Configuration, Failure> {
+        let settings = settings
+            .into_iter()
+            .map(|(name, value)| Setting { flag: interned(name.as_ref()), value: value.into() });
+        Configuration::of(self.definition, settings.collect())
+    }
+
+    /// The family's generated scenarios. `None` if the protocol does not describe how to generate
+    /// them.
+    #[must_use]
+    pub fn generated(&self) -> Option<Generated> {
+        Generated::of(self.definition)
+    }
+
+    /// The scenarios of the single-replica check that are explored exhaustively.
+    #[must_use]
+    pub fn alone(&self) -> Vec<AnyScenario> {
+        alone::scenarios(self.definition, Wanted::Exhaustive)
+    }
+
+    /// The single-replica scenarios that are too large to exhaust, and get random runs.
+    #[must_use]
+    pub fn alone_at_random(&self) -> Vec<AnyScenario> {
+        alone::scenarios(self.definition, Wanted::Random)
+    }
+
+    /// The settings that can be chosen.
+    ///
+    /// # Errors
+    /// If the family has none.
+    pub fn choices(&self) -> Result<Vec<Choice>, Failure> {
+        Ok(Configuration::of(self.definition, Vec::new())?.choices())
+    }
+
+    /// All scenarios of the family, in the order of the table.
+    pub fn entries(&self) -> impl Iterator<Item = &AnyScenario> {
+        self.sections.iter().flat_map(|section| &section.entries)
+    }
+}
+
+/// The scenarios of all `families`, in the order of the tables.
+pub fn entries(families: &[Family]) -> impl Iterator<Item = &AnyScenario> {
+    families.iter().flat_map(Family::entries)
+}
+
+/// The scenarios that match `filter`, or all without one.
+///
+/// # Errors
+/// If there are none, or if one is invalid.
+pub fn select<'a>(
+    families: &'a [Family],
+    filter: Option<&str>,
+) -> Result<Vec<&'a AnyScenario>, Failure> {
+    let Some(filter) = filter else {
+        return entries(families).map(AnyScenario::sensible).collect();
+    };
+    if let Some((_, RandomRuns::Extended(_), _)) = RandomRuns::named(families, filter) {
+        return Err(Failure::Usage(format!(
+            "{filter} is a random run: repeat it with `simulate`, `explain` or `explore`"
+        )));
+    }
+    if let Some(world) = generated(families, filter) {
+        return Ok(vec![world?]);
+    }
+    let selected: Vec<_> = entries(families).filter(|entry| entry.matches(filter)).collect();
+    if selected.is_empty() {
+        let terms = entries(families).flat_map(AnyScenario::terms);
+        return Err(Failure::Usage(unknown("scenario, section, property or fact", filter, terms)));
+    }
+    selected.into_iter().map(AnyScenario::sensible).collect()
+}
+
+/// The scenario called `name`.
+///
+/// # Errors
+/// If there is none, or if it is invalid.
+pub fn find<'a>(families: &'a [Family], name: &str) -> Result<&'a AnyScenario, Failure> {
+    if let Some(world) = generated(families, name) {
+        return world;
+    }
+    let found = entries(families).find(|entry| entry.name == name).ok_or_else(|| {
+        Failure::Usage(unknown("scenario", name, entries(families).map(|entry| entry.name)))
+    });
+    found.and_then(AnyScenario::sensible)
+}
+
+/// The scenario called `name`, if it is made on demand: a relaxed, generated or single-replica one,
+/// or one of a [`Variant`].
+fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a AnyScenario, Failure>> {
+    if let Some(strict) = name.strip_suffix(RELAXED) {
+        let relaxed = find(families, strict).map(AnyScenario::relaxed).transpose()?;
+        return Some(relaxed.map(|entry| &*Box::leak(Box::new(entry))));
+    }
+    if let Some(run) =
+        RandomRuns::named(families, name).and_then(|(_, runs, seed)| runs.extended_scenario(seed))
+    {
+        return Some(Ok(Box::leak(Box::new(run))));
+    }
+    if entries(families).all(|entry| entry.name != name)
+        && let Some(variant) = Variant::named(families, name)
+    {
+        // A part of a name is a filter, and selects the written scenarios.
+        let scenario = variant.map(|(variant, part)| variant.scenario(part)).transpose()?;
+        return Some(scenario.and_then(|entry| Box::leak(Box::new(entry)).sensible()));
+    }
+    let (of, features) = name.split_once(SEPARATOR)?;
+    let family = family(families, of).ok()?;
+    let world = if name[of.len()..].starts_with(ALONE) {
+        let world = alone::scenarios(
+            family.definition,
+            Wanted::Named(&format!("{}{SEPARATOR}{features}", family.name)),
+        )
+        .pop();
+        let names = || family.alone().into_iter().map(|world| world.name);
+        world.ok_or_else(|| Failure::Usage(unknown("world", name, names())))
+    } else {
+        family.generated()?.world(features)
+    };
+    // The leak is bounded, because a command names only one scenario.
+    Some(world.map(|world| &*Box::leak(Box::new(world))))
+}
+
+/// The family with the name or alias `name`.
+///
+/// # Errors
+/// If there is none.
+pub fn family<'a>(families: &'a [Family], name: &str) -> Result<&'a Family, Failure> {
+    families.iter().find(|family| family.name == name || family.aliases.contains(&name)).ok_or_else(
+        || Failure::Usage(unknown("family", name, families.iter().map(|family| family.name))),
+    )
+}

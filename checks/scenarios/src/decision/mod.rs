@@ -1,0 +1,357 @@
+//! Decides whether a configuration satisfies some properties.
+//!
+//! Each property gets one of three results. It is *violated* if a search found a counterexample. It
+//! is *kept* if the searches explored their scenarios completely without finding one. Otherwise it
+//! is *open*, and the result lists the scenarios whose search did not finish.
+//!
+//! Two kinds of scenarios (`worlds` in the code) are explored: those that are generated for the
+//! configuration, and those that repeat a known way to violate the property. A known way is the
+//! requests and faults with which a handwritten scenario violates the property. The scenarios are
+//! explored in small batches, so that the answer does not depend on the number of threads.
+//!
+//! A configuration of five replicas is explored with fewer, usually three, if the protocol's
+//! `enough_replicas` allows that. It does so where majorities decide or a controller tracks the
+//! in-sync replicas. Further replicas would multiply the states without adding a new way for
+//! quorums to intersect. If more than one replica may crash, all five are explored.
+
+pub mod advice;
+mod alike;
+mod cited;
+mod cross_check;
+mod race;
+mod rounds;
+pub mod safeguards;
+mod search;
+mod stale;
+pub mod ways;
+
+use std::collections::BTreeSet;
+
+use crate::proved::Proved;
+use holdfast_cluster::Verdict;
+use holdfast_cluster::consistency::Guarantee;
+
+use crate::ask::Way;
+use crate::ask::{Answer, Attempt, answers};
+use crate::catalog::{Configuration, Family};
+use crate::error::Failure;
+use crate::explore::Cause;
+use crate::invariants::Invariant;
+use crate::verdict::{Finding, Judgement, Kind, Statement, Status};
+use alike::{Alike, decides};
+use ways::ways;
+
+/// A question about some properties of a configuration, with the generated scenarios (worlds) that
+/// decide it.
+#[derive(Debug)]
+pub struct Decision {
+    wanted: Vec<&'static str>,
+    worlds: Vec<Attempt>,
+    judgements: Vec<Option<Judgement>>,
+    /// Which worlds decide the same.
+    alike: Alike,
+    /// The shortcuts that have found a violation, which says nothing about their twins.
+    given_up: BTreeSet<usize>,
+    /// With how many replicas the worlds were made, if they are fewer than asked about.
+    fewer: Option<u8>,
+    violated: BTreeSet<&'static str>,
+    /// The proved properties, which need no search.
+    proved: Vec<Proved>,
+    /// The worlds that have to be explored even for a proved property.
+    beyond_theorems: BTreeSet<usize>,
+    /// The theorem that is not cited, because a search contradicts it.
+    contradicted: Option<&'static str>,
+    /// The main guarantee. If it is violated, the other guarantees get only a short search.
+    first: Option<&'static str>,
+    /// The properties to which a limit applies, each with the scenario that violates it.
+    cited: Vec<(&'static str, &'static str)>,
+}
+
+impl Decision {
+    /// The question whether `configuration` keeps `properties`, in the worlds made for it and on
+    /// all known ways to violate them.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    pub fn about(
+        family: &Family,
+        configuration: &Configuration,
+        properties: &[&'static str],
+    ) -> Result<Self, Failure> {
+        let proved = configuration.proved();
+        let open =
+            properties.iter().filter(|name| proved.iter().all(|(proved, _)| proved != *name));
+        let open: Vec<_> = open.copied().collect();
+        let decision = if open.is_empty() {
+            Self::of(Vec::new(), properties)
+        } else {
+            let mut ways = ways(family, properties);
+            ways.retain(|way| open.contains(&way.property));
+            Self::on(&ways, configuration, &open, Some(family))?
+        };
+        Ok(Self { wanted: properties.to_vec(), ..decision }.knowing(configuration))
+    }
+
+    /// The same question, which begins with all trials of the table of designs.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    pub fn with_row(mut self, configuration: &Configuration) -> Result<Self, Failure> {
+        let smaller = configuration.with_enough_replicas();
+        let smaller = smaller.or_else(|| configuration.with_majorities_of_three());
+        let smaller = smaller.filter(|_| self.fewer.is_some());
+        let mut row = smaller.as_ref().map_or(configuration, |it| &it.1).row(&self.wanted)?;
+        let is_searched = |it: &Statement| it.kind.is_promise() && self.theorem(it.name).is_none();
+        let is_new = |it: &Attempt| self.worlds.iter().all(|known| known.name != it.name);
+        // The theorems are cited for the faults of the flags, which need not lose a machine.
+        let loses_a_machine = |it: &Attempt| it.environment.faults.permanent_crashes > 0;
+        row.retain(|it| is_new(it) && (loses_a_machine(it) || it.statements().any(is_searched)));
+        self.beyond_theorems = (0..row.len()).filter(|it| loses_a_machine(&row[*it])).collect();
+        self.alike.prepend(row.len());
+        self.judgements.splice(..0, vec![None; row.len()]);
+        self.worlds.splice(..0, row);
+        Ok(self)
+    }
+
+    /// Adds the theorems that cover `configuration`.
+    pub fn knowing(self, configuration: &Configuration) -> Self {
+        Self { proved: configuration.proved(), ..self }
+    }
+
+    /// Makes `property` the main guarantee. If it is violated, the others get only a short search,
+    /// because later reads miss a lost write anyway.
+    #[must_use]
+    pub fn first(self, property: &'static str) -> Self {
+        Self { first: Some(property), ..self }
+    }
+
+    /// Whether the search stopped because the main guarantee is violated.
+    #[must_use]
+    pub fn ended_early(&self) -> bool {
+        self.first.is_some_and(|property| self.is_violated(property))
+    }
+
+    /// The name of the theorem by which `property` holds for any number of replicas.
+    #[must_use]
+    pub fn theorem(&self, property: &str) -> Option<&'static str> {
+        let (_, theorem) = self.proved.iter().find(|(name, _)| *name == property)?;
+        (!self.is_violated(property)).then_some(theorem.name)
+    }
+
+    /// Like [`Self::about`], but ignores the violations that are known from the scenario `except`.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    pub fn except(
+        family: &Family,
+        configuration: &Configuration,
+        properties: &[&'static str],
+        except: Option<&str>,
+    ) -> Result<Self, Failure> {
+        let mut ways = ways(family, properties);
+        ways.retain(|way| Some(way.scenario) != except);
+        Self::on(&ways, configuration, properties, except.is_none().then_some(family))
+    }
+
+    /// The question in the worlds made for `configuration`, in those of `ways`, and in those where
+    /// the scenarios of `family` show what its missing safeguards are for.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    pub fn on(
+        ways: &[Way],
+        configuration: &Configuration,
+        properties: &[&'static str],
+        family: Option<&Family>,
+    ) -> Result<Self, Failure> {
+        // Each state of an invariant tries every set of replicas.
+        let is_of_invariants = properties.iter().all(|it| Invariant::named(it).is_some());
+        let majorities = || configuration.with_majorities_of_three().filter(|_| is_of_invariants);
+        let enough = configuration.with_enough_replicas().or_else(majorities);
+        let fewer = enough.as_ref().map(|(count, _)| *count);
+        let configuration = enough.as_ref().map_or(configuration, |(_, smaller)| smaller);
+        let other_sizes = match family {
+            Some(family) => safeguards::worlds(family, configuration, properties)?,
+            None => Vec::new(),
+        };
+        let mut worlds = configuration.own_worlds(properties)?;
+        worlds.extend(configuration.tried(ways)?);
+        Ok(Self { fewer, ..Self::with_others(other_sizes, worlds, properties) })
+    }
+
+    /// The question whether `properties` are kept in `worlds`.
+    #[must_use]
+    pub fn of(worlds: Vec<Attempt>, properties: &[&'static str]) -> Self {
+        Self::with_others(Vec::new(), worlds, properties)
+    }
+
+    /// Like [`Self::of`], with `other` worlds whose configurations have different sizes.
+    fn with_others(other: Vec<Attempt>, worlds: Vec<Attempt>, wanted: &[&'static str]) -> Self {
+        let first = other.len();
+        let worlds: Vec<_> = other.into_iter().chain(worlds).collect();
+        Self {
+            wanted: wanted.to_vec(),
+            alike: Alike::of(&worlds, first),
+            given_up: BTreeSet::new(),
+            fewer: None,
+            judgements: vec![None; worlds.len()],
+            worlds,
+            violated: BTreeSet::new(),
+            proved: Vec::new(),
+            beyond_theorems: BTreeSet::new(),
+            contradicted: None,
+            first: None,
+            cited: Vec::new(),
+        }
+    }
+
+    /// Adds the properties and worlds of the question `other`, which has not run yet. All
+    /// properties then get a full search, even if the main guarantee is violated.
+    pub fn widen(&mut self, other: Self) {
+        self.first = None;
+        self.append(other);
+    }
+
+    fn append(&mut self, other: Self) {
+        self.alike.append(other.alike);
+        self.wanted.extend(other.wanted);
+        self.worlds.extend(other.worlds);
+        self.judgements.extend(other.judgements);
+    }
+
+    /// Whether world `index` was explored to its end, or another one that decides the same.
+    fn is_over(&self, index: usize) -> bool {
+        self.alike.deciding[index].iter().any(|world| {
+            let judgement = self.judgements[*world].as_ref();
+            judgement.is_some_and(|judgement| judgement.truncated().is_none())
+        })
+    }
+
+    /// The number of replicas in the search, if it is lower than in the question.
+    #[must_use]
+    pub const fn fewer(&self) -> Option<u8> {
+        self.fewer
+    }
+
+    /// The explored worlds with their results, each once.
+    pub fn found(&self) -> impl Iterator<Item = (&Attempt, &Judgement)> {
+        let worlds = self.worlds.iter().zip(&self.judgements).enumerate();
+        worlds.filter_map(|(index, (world, judgement))| {
+            let judgement = judgement.as_ref()?;
+            let is_done_elsewhere = judgement.truncated().is_some() && self.is_over(index);
+            (!is_done_elsewhere).then_some((world, judgement))
+        })
+    }
+
+    /// One answer for each property.
+    #[must_use]
+    pub fn answers(&self) -> Vec<Answer<'_>> {
+        let mut answers = answers(self.found());
+        answers.retain(|answer| {
+            let statement = &answer.judged.statement;
+            self.wanted.contains(&statement.name) || statement.kind == Kind::Witness
+        });
+        answers
+    }
+
+    /// The properties that the question is about.
+    #[must_use]
+    pub fn wanted(&self) -> &[&'static str] {
+        &self.wanted
+    }
+
+    /// The number of worlds.
+    #[must_use]
+    pub const fn worlds(&self) -> usize {
+        self.worlds.len()
+    }
+
+    /// Whether `property` is proved, or any world judges it.
+    #[must_use]
+    pub fn judges(&self, property: &str) -> bool {
+        let mut judged = self.worlds.iter().flat_map(|world| world.statements());
+        self.theorem(property).is_some() || judged.any(|statement| statement.name == property)
+    }
+
+    /// The world with the shortest trace to a violation of `property`.
+    #[must_use]
+    pub fn violated_in(&self, property: &str) -> Option<&Attempt> {
+        self.shortest(property).map(|(_, world)| world)
+    }
+
+    /// The number of steps of the shortest counterexample to `property`.
+    #[must_use]
+    pub fn violation(&self, property: &str) -> Option<u16> {
+        self.shortest(property).filter(|_| self.is_violated(property)).map(|(steps, _)| steps)
+    }
+
+    fn shortest(&self, property: &str) -> Option<(u16, &Attempt)> {
+        let steps = |judgement: &Judgement| {
+            let mut judged = judgement.judged.iter();
+            let judged = judged.find(|judged| judged.statement.name == property)?;
+            match judged.finding {
+                Finding::Decided(Verdict::Violated { steps }) => Some(steps),
+                Finding::Decided(_) | Finding::ReachedIn(_) | Finding::Undecided => None,
+            }
+        };
+        let violated = self.found().filter_map(|(world, found)| Some((steps(found)?, world)));
+        violated.min_by_key(|(steps, _)| *steps)
+    }
+
+    /// Whether `property` is violated.
+    #[must_use]
+    pub fn is_violated(&self, property: &str) -> bool {
+        self.violated.contains(property)
+    }
+
+    /// Whether `property` holds: it is proved, or every world was explored to its end, and some put
+    /// it to the test.
+    #[must_use]
+    pub fn holds(&self, property: &str) -> bool {
+        if self.theorem(property).is_some() {
+            return !self.is_open(property);
+        }
+        let answers = self.answers();
+        let answer = answers.iter().find(|answer| answer.judged.statement.name == property);
+        !self.is_violated(property)
+            && !self.is_open(property)
+            && answer
+                .is_some_and(|answer| answer.status() == Status::Fine && !answer.is_not_asked())
+    }
+
+    /// Whether a world that could violate `property` was not explored to its end.
+    pub fn is_open(&self, property: &str) -> bool {
+        self.missing(property).next().is_some()
+    }
+
+    /// The worlds that could violate `property` and were not explored to their end, with the
+    /// reason.
+    pub fn missing(&self, property: &str) -> impl Iterator<Item = (&Attempt, Cause)> {
+        let is_proved = self.theorem(property).is_some();
+        let is_needed = move |index: &usize| !is_proved || self.beyond_theorems.contains(index);
+        let open = (0..self.worlds.len()).filter(is_needed).filter(|index| !self.is_over(*index));
+        open.filter_map(move |index| {
+            let world = &self.worlds[index];
+            let mut judged = world.statements();
+            let judges = judged.any(|judged| judged.name == property && decides(world, judged));
+            let judgement = self.judgements[index].as_ref();
+            let cause = judgement.and_then(Judgement::truncated).unwrap_or(Cause::Time);
+            judges.then_some((world, cause))
+        })
+    }
+
+    /// The scenarios that show how to violate one of the properties, in worlds that were explored
+    /// to their end.
+    #[must_use]
+    pub fn ways(&self) -> BTreeSet<&'static str> {
+        let over = self.found().filter(|(_, judgement)| judgement.truncated().is_none());
+        over.flat_map(|(world, _)| world.ways.iter().copied()).collect()
+    }
+}
+
+/// All properties that a question about `family` can name.
+pub fn properties(family: &Family) -> Vec<&'static str> {
+    let own = family.properties.iter().chain(&family.invariants).map(|statement| statement.name);
+    let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
+    own.chain(guarantees.map(|guarantee| guarantee.name())).collect()
+}
