@@ -72,7 +72,21 @@ fn a_leader_that_is_told_to_stop_is_replaced_without_an_election_timeout() {
     let mut processes = Processes::new("hand-over", 3, policies);
     processes.start_all();
     let leader = processes.elected(&[0, 1, 2]);
-    write(&processes, leader, "1");
+    // Replicas drop each other's messages until their handshake has ended, and only the election
+    // timeout would repeat a lost request for a vote. So all three first work together for longer
+    // than the longest pause of a handshake, as measured by the leader's own timers.
+    let fired = |of: &Processes| of.counted(leader, "holdfast_timers_total ");
+    let applied = |of: &Processes, id| of.state(id).map(|state| state["applied"].clone());
+    let replicate = |of: &Processes| {
+        write(of, leader, "1");
+        of.wait("all have it", |of| (0..3).all(|id| applied(of, id) == applied(of, leader)));
+    };
+    replicate(&processes);
+    let before = fired(&processes);
+    processes.wait("the handshakes end", |of| {
+        replicate(of);
+        fired(of) > before + 90
+    });
     assert!(processes.stop(leader));
     let others: Vec<_> = (0..3).filter(|id| *id != leader).collect();
     let next = processes.elected(&others);
