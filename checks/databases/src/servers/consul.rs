@@ -8,9 +8,9 @@ use std::process::Command;
 use crate::products::Chosen;
 use holdfast_contract::vocabulary::Operation;
 
+use super::Servers;
 use super::machine::{Machine, free_port, installed, until, until_first_leads};
 use super::network::Network;
-use super::{Servers, key, text};
 use holdfast_scenarios::error::Failure;
 
 const MISSING: &str = "no Consul server with curl is installed here: see https://developer.hashicorp.com/consul/install, or \
@@ -57,8 +57,7 @@ impl Consul {
         let free = || Ok([free_port()?, free_port()?, free_port()?]);
         let ports = (0..servers).map(|_| free()).collect::<Result<Vec<_>, Failure>>()?;
         let among: Vec<_> = ports.iter().map(|[_, port, _]| *port).collect();
-        let network = Network::at(ANNOUNCED, &among, &machine.folder);
-        let network = network.map_err(Failure::while_doing("starting relays"))?;
+        let network = Network::at(ANNOUNCED, &among, &machine.folder)?;
         let consistency = chosen.get("consistency").to_owned();
         let paused = BTreeSet::new();
         let mut all = Self { machine, server, ports, network, paused, consistency };
@@ -66,7 +65,7 @@ impl Consul {
             all.run(id)?;
         }
         for id in 0..servers {
-            all.answers(id)?;
+            all.await_ready(id)?;
         }
         until_first_leads("Consul", || {
             let Some(leader) = all.leader(0).filter(|leader| *leader != 0) else { return Ok(true) };
@@ -77,6 +76,33 @@ impl Consul {
         })?;
         all.query(0, "/kv/x -X PUT -d ''")?;
         Ok(all)
+    }
+
+    /// Sends `request` to a server's HTTP API, and returns the response.
+    fn query(&self, id: usize, request: &str) -> Result<String, Failure> {
+        let request = format!("{}{request} --max-time 5", self.api(id));
+        self.machine.run(Command::new("sh").args(["-c", &request]))
+    }
+
+    fn api(&self, id: usize) -> String {
+        format!("curl -sSf http://127.0.0.1:{}/v1", self.ports[id][0])
+    }
+
+    /// The leader that a server knows.
+    fn leader(&self, id: usize) -> Option<usize> {
+        let said = self.query(id, "/status/leader").ok()?;
+        let port = said.trim_matches('"').rsplit(':').next()?.parse::<u16>().ok()?;
+        self.ports.iter().position(|[_, own, _]| *own == port)
+    }
+}
+
+impl Servers for Consul {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn networks(&self) -> &[Network] {
+        std::slice::from_ref(&self.network)
     }
 
     /// Starts the process of a server.
@@ -100,35 +126,13 @@ impl Consul {
         self.machine.start(id, &mut server)
     }
 
-    /// Sends `request` to a server's HTTP API, and returns the response.
-    fn query(&self, id: usize, request: &str) -> Result<String, Failure> {
-        let request = format!("{}{request} --max-time 5", self.api(id));
-        self.machine.run(Command::new("sh").args(["-c", &request]))
-    }
-
-    fn api(&self, id: usize) -> String {
-        format!("curl -sSf http://127.0.0.1:{}/v1", self.ports[id][0])
-    }
-
-    /// The leader that a server knows.
-    fn leader(&self, id: usize) -> Option<usize> {
-        let said = self.query(id, "/status/leader").ok()?;
-        let port = said.trim_matches('"').rsplit(':').next()?.parse::<u16>().ok()?;
-        self.ports.iter().position(|[_, own, _]| *own == port)
-    }
-
     /// Waits until a server knows a leader that answers it.
-    fn answers(&mut self, id: usize) -> Result<(), Failure> {
+    fn await_ready(&mut self, id: usize) -> Result<(), Failure> {
         let is_there = |all: &Self| all.query(id, "/catalog/nodes?consistent").is_ok();
-        if until(|| is_there(self) || !self.machine.is_running(id)) && is_there(self) {
-            return Ok(());
-        }
-        let last = self.machine.last_words(id);
-        Err(Failure::Usage(format!("Consul: server {id} does not answer: {last}")))
+        let is_ready = until(|| is_there(self) || !self.machine.is_running(id)) && is_there(self);
+        self.machine.require(id, is_ready, &format!("Consul: server {id} does not answer"))
     }
-}
 
-impl Servers for Consul {
     fn version(&self) -> String {
         let said = self.machine.run(Command::new(&self.server).arg("version"));
         let said = said.unwrap_or_default();
@@ -142,14 +146,12 @@ impl Servers for Consul {
 
     fn statement(&self, operation: &Operation) -> Option<String> {
         match operation {
-            Operation::Read { key: wanted } => {
+            Operation::Read { key } => {
                 let mode = &self.consistency;
                 let mode = if mode == "default" { String::new() } else { format!("&{mode}") };
-                Some(format!("'/{}?raw{mode}'", key(wanted)))
+                Some(format!("'/{key}?raw{mode}'"))
             }
-            Operation::Write { key: wanted, value } => {
-                Some(format!("/{} -X PUT -d {}", key(wanted), text(value)))
-            }
+            Operation::Write { key, value } => Some(format!("/{key} -X PUT -d {value}")),
             _ => None,
         }
     }
@@ -166,10 +168,6 @@ impl Servers for Consul {
         self.network.keeps_waiting(id)
     }
 
-    fn hold(&mut self, leader: usize) {
-        self.network.cut_off(leader);
-    }
-
     /// Pauses the server, because a leader that is only partitioned steps down before the others
     /// elect a new one.
     fn cut_off(&mut self, id: usize) {
@@ -182,24 +180,15 @@ impl Servers for Consul {
         "is cut off from the others, and its process is paused until a client asks it"
     }
 
-    fn elects(&self) -> bool {
-        true
-    }
-
     fn kill(&mut self, id: usize) {
         self.machine.kill(id);
         self.network.end(id);
         self.paused.remove(&id);
     }
 
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)?;
-        self.answers(id)
-    }
-
     fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
         let leader = self.network.elected("Consul", &self.machine, || self.leader(wanted))?;
-        self.answers(wanted).map(|()| leader)
+        self.await_ready(wanted).map(|()| leader)
     }
 
     fn rejoin(&mut self, id: usize, _: usize) -> Result<(), Failure> {
@@ -210,6 +199,6 @@ impl Servers for Consul {
         if !self.machine.is_running(id) {
             self.run(id)?;
         }
-        self.answers(id)
+        self.await_ready(id)
     }
 }

@@ -8,9 +8,9 @@ use std::process::Command;
 use crate::products::Chosen;
 use holdfast_contract::vocabulary::Operation;
 
+use super::Servers;
 use super::machine::{Machine, free_port, installed, until};
 use super::relay::Relay;
-use super::{Servers, key, text};
 use holdfast_scenarios::error::Failure;
 
 const MISSING: &str = "no CouchDB server with curl is installed here: see https://docs.couchdb.org/en/stable/install, or \
@@ -67,7 +67,7 @@ impl CouchDb {
             all.run(id)?;
         }
         for id in 0..nodes {
-            all.answers(id)?;
+            all.await_ready(id)?;
             all.query(id, "/store -X PUT")?;
         }
         for (from, relay) in all.relays.iter().enumerate() {
@@ -76,6 +76,33 @@ impl CouchDb {
             }
         }
         Ok(all)
+    }
+
+    /// Sends `request` to a server's HTTP API, and returns the response.
+    fn query(&self, id: usize, request: &str) -> Result<String, Failure> {
+        let request = format!("curl -sSf --max-time 60 {}{request}", url(self.ports[id]));
+        self.machine.run(Command::new("sh").args(["-c", &request]))
+    }
+}
+
+/// The address of the node at `port`.
+fn url(port: u16) -> String {
+    format!("http://admin:admin@127.0.0.1:{port}")
+}
+
+/// The request that replicates from the node at port `from` to the node at port `to`.
+fn replication(from: u16, to: u16) -> String {
+    format!(
+        "/_replicate -H 'Content-Type: application/json' \
+         -d '{{\"source\": \"{}/store\", \"target\": \"{}/store\", \"continuous\": true}}'",
+        url(from),
+        url(to)
+    )
+}
+
+impl Servers for CouchDb {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
     }
 
     /// Starts the process of a node.
@@ -104,38 +131,12 @@ impl CouchDb {
     }
 
     /// Waits until a node serves clients.
-    fn answers(&mut self, id: usize) -> Result<(), Failure> {
+    fn await_ready(&mut self, id: usize) -> Result<(), Failure> {
         let is_there = |all: &Self| all.query(id, "/_up").is_ok();
-        if until(|| is_there(self) || !self.machine.is_running(id)) && is_there(self) {
-            return Ok(());
-        }
-        let last = self.machine.last_words(id);
-        Err(Failure::Usage(format!("CouchDB: node {id} does not answer: {last}")))
+        let is_ready = until(|| is_there(self) || !self.machine.is_running(id)) && is_there(self);
+        self.machine.require(id, is_ready, &format!("CouchDB: node {id} does not answer"))
     }
 
-    /// Sends `request` to a server's HTTP API, and returns the response.
-    fn query(&self, id: usize, request: &str) -> Result<String, Failure> {
-        let request = format!("curl -sSf --max-time 60 {}{request}", url(self.ports[id]));
-        self.machine.run(Command::new("sh").args(["-c", &request]))
-    }
-}
-
-/// The address of the node at `port`.
-fn url(port: u16) -> String {
-    format!("http://admin:admin@127.0.0.1:{port}")
-}
-
-/// The request that replicates from the node at port `from` to the node at port `to`.
-fn replication(from: u16, to: u16) -> String {
-    format!(
-        "/_replicate -H 'Content-Type: application/json' \
-         -d '{{\"source\": \"{}/store\", \"target\": \"{}/store\", \"continuous\": true}}'",
-        url(from),
-        url(to)
-    )
-}
-
-impl Servers for CouchDb {
     fn version(&self) -> String {
         let said = self.query(0, "/").unwrap_or_default();
         let said: serde_json::Value = serde_json::from_str(&said).unwrap_or_default();
@@ -148,12 +149,12 @@ impl Servers for CouchDb {
 
     fn statement(&self, operation: &Operation) -> Option<String> {
         match operation {
-            Operation::Read { key: wanted } => {
+            Operation::Read { key } => {
                 let conflicts = if self.conflicts { "?conflicts=true" } else { "" };
-                Some(format!("/{}{conflicts}", key(wanted)))
+                Some(format!("/{key}{conflicts}"))
             }
-            Operation::Write { key: wanted, value } => {
-                Some(format!("/{} -X PUT -d '{{\"value\": \"{}\"}}'", key(wanted), text(value)))
+            Operation::Write { key, value } => {
+                Some(format!("/{key} -X PUT -d '{{\"value\": \"{value}\"}}'"))
             }
             _ => None,
         }
@@ -168,24 +169,15 @@ impl Servers for CouchDb {
     }
 
     fn hold(&mut self, _: usize) {
-        self.relays.iter().for_each(Relay::hold);
+        self.relays.iter().for_each(|relay| relay.valve.hold());
     }
 
     /// Both nodes receive what the other one has, and choose the same winner.
     fn replicate(&mut self, to: usize) {
-        self.relays.iter().for_each(Relay::open);
+        self.relays.iter().for_each(|relay| relay.valve.open());
         let known =
             |id: usize| self.query(id, "/store/_all_docs?include_docs=true&conflicts=true").ok();
         until(|| known(0).is_some() && known(0) == known(to));
-    }
-
-    fn kill(&mut self, id: usize) {
-        self.machine.kill(id);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)?;
-        self.answers(id)
     }
 
     fn rejoin(&mut self, id: usize, _: usize) -> Result<(), Failure> {

@@ -28,23 +28,12 @@ const TIME: Duration = Duration::from_secs(20);
 /// Where counterexamples are searched for, and with which limits.
 #[derive(Clone, Copy)]
 pub struct Search<'a> {
-    families: &'a [Family],
-    resources: &'a Resources,
-    pub(crate) time: Option<Duration>,
-}
-
-impl<'a> Search<'a> {
-    /// A search in the models of `families`.
-    #[must_use]
-    pub const fn new(families: &'a [Family], resources: &'a Resources) -> Self {
-        Self { families, resources, time: None }
-    }
-
-    /// Overrides the default time limit for each guarantee.
-    #[must_use]
-    pub const fn within(self, time: Option<Duration>) -> Self {
-        Self { time, ..self }
-    }
+    /// The protocols whose models are searched.
+    pub families: &'a [Family],
+    /// The limits of each search.
+    pub resources: &'a Resources,
+    /// The time limit for each guarantee, if it is not the default.
+    pub time: Option<Duration>,
 }
 
 /// A violated guarantee, with the steps that real servers take to violate it.

@@ -6,9 +6,9 @@ use std::process::Command;
 use crate::products::Chosen;
 use holdfast_contract::vocabulary::Operation;
 
-use super::machine::{Machine, free_port, installed, until};
+use super::Servers;
+use super::machine::{Machine, free_port, installed, until, wait_for};
 use super::network::Network;
-use super::{Servers, key, text};
 use holdfast_scenarios::error::Failure;
 
 const MISSING: &str = "no etcd server with etcdctl is installed here: apt-get install etcd-server etcd-client, or the \
@@ -46,8 +46,7 @@ impl Etcd {
         let machine = Machine::new("etcd")?;
         let ports = || (0..members).map(|_| free_port()).collect::<Result<Vec<_>, _>>();
         let (ports, peers) = (ports()?, ports()?);
-        let network = Network::among(&peers, &machine.folder);
-        let network = network.map_err(Failure::while_doing("starting relays"))?;
+        let network = Network::among(&peers, &machine.folder)?;
         let is_unsafe = chosen.is_on("unsafe-no-fsync");
         let settings = is_unsafe.then(|| "--unsafe-no-fsync".to_owned()).into_iter().collect();
         let consistency = chosen.get("consistency").to_owned();
@@ -57,10 +56,35 @@ impl Etcd {
             all.run(id)?;
         }
         for id in 0..members {
-            all.answers(id)?;
+            all.await_ready(id)?;
         }
         all.promote(0)?;
         Ok(all)
+    }
+
+    fn query(&self, id: usize, words: &[&str]) -> Result<String, Failure> {
+        let mut client = Command::new(&self.client);
+        client.env("ETCDCTL_API", "3").arg(format!("--endpoints=127.0.0.1:{}", self.ports[id]));
+        self.machine.run(client.args(words))
+    }
+
+    /// The number of a member and that of its leader, in hexadecimal digits.
+    fn numbers(&self, id: usize) -> Option<(String, String)> {
+        let status = self.query(id, &["endpoint", "status", "-w", "json"]).ok()?;
+        let status: serde_json::Value = serde_json::from_str(&status).ok()?;
+        let status = &status[0]["Status"];
+        let number = |value: &serde_json::Value| Some(format!("{:x}", value.as_u64()?));
+        Some((number(&status["header"]["member_id"])?, number(&status["leader"])?))
+    }
+}
+
+impl Servers for Etcd {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn networks(&self) -> &[Network] {
+        std::slice::from_ref(&self.network)
     }
 
     /// Starts the process of a member.
@@ -82,33 +106,13 @@ impl Etcd {
     }
 
     /// Waits until a member answers.
-    fn answers(&mut self, id: usize) -> Result<(), Failure> {
+    fn await_ready(&mut self, id: usize) -> Result<(), Failure> {
         let port = self.ports[id];
         self.machine.await_port(id, port, "etcd")?;
-        if until(|| self.query(id, &["get", "ready"]).is_ok()) {
-            return Ok(());
-        }
-        let last = self.machine.last_words(id);
-        Err(Failure::Usage(format!("etcd: member {id} does not answer: {last}")))
+        let is_ready = until(|| self.query(id, &["get", "ready"]).is_ok());
+        self.machine.require(id, is_ready, &format!("etcd: member {id} does not answer"))
     }
 
-    fn query(&self, id: usize, words: &[&str]) -> Result<String, Failure> {
-        let mut client = Command::new(&self.client);
-        client.env("ETCDCTL_API", "3").arg(format!("--endpoints=127.0.0.1:{}", self.ports[id]));
-        self.machine.run(client.args(words))
-    }
-
-    /// The number of a member and that of its leader, in hexadecimal digits.
-    fn numbers(&self, id: usize) -> Option<(String, String)> {
-        let status = self.query(id, &["endpoint", "status", "-w", "json"]).ok()?;
-        let status: serde_json::Value = serde_json::from_str(&status).ok()?;
-        let status = &status[0]["Status"];
-        let number = |value: &serde_json::Value| Some(format!("{:x}", value.as_u64()?));
-        Some((number(&status["header"]["member_id"])?, number(&status["leader"])?))
-    }
-}
-
-impl Servers for Etcd {
     fn version(&self) -> String {
         let said = self.machine.run(Command::new(&self.server).arg("--version"));
         let said = said.unwrap_or_default();
@@ -122,13 +126,11 @@ impl Servers for Etcd {
 
     fn statement(&self, operation: &Operation) -> Option<String> {
         match operation {
-            Operation::Read { key: wanted } => {
+            Operation::Read { key } => {
                 let consistency = &self.consistency;
-                Some(format!("get {} --print-value-only --consistency={consistency}", key(wanted)))
+                Some(format!("get {key} --print-value-only --consistency={consistency}"))
             }
-            Operation::Write { key: wanted, value } => {
-                Some(format!("put {} {}", key(wanted), text(value)))
-            }
+            Operation::Write { key, value } => Some(format!("put {key} {value}")),
             _ => None,
         }
     }
@@ -137,28 +139,10 @@ impl Servers for Etcd {
         format!("exec {} $0", self.client(id))
     }
 
-    fn hold(&mut self, leader: usize) {
-        self.network.cut_off(leader);
-    }
-
-    fn elects(&self) -> bool {
-        true
-    }
-
-    fn kill(&mut self, id: usize) {
-        self.machine.kill(id);
-        self.network.end(id);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)?;
-        self.answers(id)
-    }
-
     fn promote(&mut self, id: usize) -> Result<String, Failure> {
         let mut command = String::new();
         // The members elect one of them, which hands over.
-        let leads = until(|| {
+        wait_for(&format!("etcd: member {id} is not elected"), || {
             let Some((own, leader)) = self.numbers(id) else { return false };
             if own == leader {
                 return true;
@@ -171,20 +155,8 @@ impl Servers for Etcd {
                 let _ = self.query(leader, &["move-leader", &own]);
             }
             false
-        });
-        if leads {
-            Ok(command)
-        } else {
-            Err(Failure::Usage(format!("etcd: member {id} is not elected")))
-        }
-    }
-
-    fn rejoin(&mut self, id: usize, _: usize) -> Result<(), Failure> {
-        self.network.connect(id);
-        if !self.machine.is_running(id) {
-            self.run(id)?;
-        }
-        self.answers(id)
+        })?;
+        Ok(command)
     }
 
     fn value(&self, name: &str) -> Option<String> {

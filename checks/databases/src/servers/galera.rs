@@ -9,7 +9,7 @@ use crate::products::Chosen;
 use holdfast_contract::vocabulary::Operation;
 
 use super::Servers;
-use super::machine::{Machine, free_port, installed, until};
+use super::machine::{Machine, free_port, installed, until, wait_for};
 use super::variant::{ACCOUNT, EMPTY, MARIADB, statement};
 use holdfast_scenarios::error::Failure;
 
@@ -57,18 +57,17 @@ impl Galera {
         let machine = Machine::new("mysql")?;
         let free = || Ok([free_port()?, free_port()?, free_port()?, free_port()?]);
         let ports = (0..nodes).map(|_| free()).collect::<Result<Vec<_>, Failure>>()?;
-        let all = Self { machine, server, library, ports, settings: chosen.lines() };
+        let mut all = Self { machine, server, library, ports, settings: chosen.lines() };
         MARIADB.prepare(&all.machine, &all.server)?;
         // Each node makes the account for itself, before it is a member.
         let account = format!("SET wsrep_on = OFF;\n{ACCOUNT}");
         fs::write(all.machine.folder.join("account.sql"), account)
             .map_err(Failure::while_doing("writing the account of the clients"))?;
-        let mut all = all;
         for id in 0..nodes {
             let mut copy = all.machine.command("cp".as_ref());
             all.machine.run(copy.args(["-r", EMPTY, &id.to_string()]))?;
             all.configure(id)?;
-            all.run(id, id == 0)?;
+            all.launch(id, id == 0)?;
         }
         all.query(0, "CREATE DATABASE test")?;
         all.query(0, "CREATE TABLE test.store (name VARCHAR(9) PRIMARY KEY, value INT)")?;
@@ -100,7 +99,7 @@ impl Galera {
     }
 
     /// Starts the process of a node, and waits until it is a member of the cluster.
-    fn run(&mut self, id: usize, is_first: bool) -> Result<(), Failure> {
+    fn launch(&mut self, id: usize, is_first: bool) -> Result<(), Failure> {
         let file = self.machine.folder.join(format!("{id}.cnf"));
         let mut server = self.machine.command(&self.server);
         server.arg(format!("--defaults-file={}", file.display()));
@@ -123,10 +122,8 @@ impl Galera {
     /// Waits until a node has applied all that the cluster has committed.
     fn catch_up(&self, id: usize) -> Result<(), Failure> {
         let sql = "SET wsrep_sync_wait = 1; SELECT count(*) FROM test.store";
-        if until(|| self.query(id, sql).is_ok()) {
-            return Ok(());
-        }
-        Err(Failure::Usage(format!("Galera Cluster: node {id} does not catch up")))
+        let problem = format!("Galera Cluster: node {id} does not catch up");
+        wait_for(&problem, || self.query(id, sql).is_ok())
     }
 
     /// The client that keeps a node from applying.
@@ -150,6 +147,14 @@ impl Galera {
 }
 
 impl Servers for Galera {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn run(&mut self, id: usize) -> Result<(), Failure> {
+        self.launch(id, false)
+    }
+
     fn version(&self) -> String {
         let said = self.query(0, "SELECT VERSION()").unwrap_or_default();
         let (server, _) = said.split_once('-').unwrap_or_default();
@@ -186,14 +191,6 @@ impl Servers for Galera {
         }
     }
 
-    fn kill(&mut self, id: usize) {
-        self.machine.kill(id);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id, false)
-    }
-
     /// Clients go to another node, once it has applied what it has.
     fn promote(&mut self, id: usize) -> Result<String, Failure> {
         (0..self.ports.len()).for_each(|id| self.unlock(id));
@@ -203,7 +200,7 @@ impl Servers for Galera {
 
     fn rejoin(&mut self, id: usize, _: usize) -> Result<(), Failure> {
         if !self.machine.is_running(id) {
-            self.run(id, false)?;
+            self.run(id)?;
         }
         self.catch_up(id)
     }

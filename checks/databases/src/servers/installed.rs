@@ -4,7 +4,7 @@
 use crate::products::file::{Statement, statements};
 use crate::products::{Setting, find};
 
-use super::{engine, plain, start};
+use super::{engine, plain};
 use holdfast_scenarios::error::Failure;
 
 /// Products that do not report their defaults. NATS does not report its sync interval, which is
@@ -26,7 +26,7 @@ pub fn differences(name: &str) -> Result<Option<(String, Vec<String>)>, Failure>
     if SILENT.contains(&engine.name) || (engine.look)().is_err() {
         return Ok(None);
     }
-    let server = start(engine, &plain(product), &[String::new()])?;
+    let server = (engine.start)(&plain(product), &[String::new()])?;
     let mut differences = Vec::new();
     let is_told = |setting: &&Setting| !setting.line.is_empty() && !UNTOLD.contains(&setting.name);
     for setting in product.settings.iter().filter(is_told) {

@@ -73,8 +73,7 @@ impl Machine {
 
     /// Runs a command to its end.
     pub(super) fn run(&self, command: &mut Command) -> Result<String, Failure> {
-        let doing = || format!("running {}", command.get_program().to_string_lossy());
-        let doing = doing();
+        let doing = format!("running {}", command.get_program().to_string_lossy());
         let done = output(command, PATIENCE).map_err(Failure::while_doing(doing.clone()))?;
         if done.status.success() {
             return Ok(String::from_utf8_lossy(&done.stdout).trim_end().to_owned());
@@ -163,10 +162,15 @@ impl Machine {
             is_there = answers();
             is_there || !self.is_running(id)
         });
-        if is_there {
+        self.require(id, is_there, &format!("{name} does not start"))
+    }
+
+    /// Fails with `problem` and the server's last log line, unless the server `is_ready`.
+    pub(super) fn require(&self, id: usize, is_ready: bool, problem: &str) -> Result<(), Failure> {
+        if is_ready {
             return Ok(());
         }
-        Err(Failure::Usage(format!("{name} does not start: {}", self.last_words(id))))
+        Err(Failure::Usage(format!("{problem}: {}", self.last_words(id))))
     }
 
     /// The last line that a server has logged.
@@ -234,6 +238,11 @@ pub(super) fn until(mut is_so: impl FnMut() -> bool) -> bool {
         sleep(Duration::from_millis(50));
     }
     true
+}
+
+/// Polls `is_so` until it returns true. Fails with `problem` on a timeout.
+pub(super) fn wait_for(problem: &str, is_so: impl FnMut() -> bool) -> Result<(), Failure> {
+    if until(is_so) { Ok(()) } else { Err(Failure::Usage(problem.to_owned())) }
 }
 
 /// Repeats a step until it lets the first server of `name` lead.

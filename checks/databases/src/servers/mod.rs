@@ -37,8 +37,8 @@ mod zookeeper;
 use std::io::Write;
 use std::time::Duration;
 
-use crate::products::{Chosen, Outcome, Product, Recipe, is_same};
-use holdfast_contract::vocabulary::{Key, Operation, Value};
+use crate::products::{Chosen, Outcome, Product, is_same};
+use holdfast_contract::vocabulary::Operation;
 
 use actions::ServerAction;
 pub use counterexample::Search;
@@ -48,10 +48,25 @@ use holdfast_judge::seen::{self, Violated};
 use holdfast_scenarios::error::Failure;
 use holdfast_scenarios::verdict::{Kind, Statement, Status};
 use holdfast_text::{BAD, LOUD, styled};
+use machine::Machine;
+use network::Network;
 use stage::{Stage, missing};
 
 /// Servers of a database on this machine: a leader with the id 0, and its followers.
 trait Servers {
+    /// The machine with the servers' processes.
+    fn machine(&mut self) -> &mut Machine;
+    /// The networks between servers that all know each other. There are none if each follower has
+    /// a relay of its own.
+    fn networks(&self) -> &[Network] {
+        &[]
+    }
+    /// Starts the process of a server.
+    fn run(&mut self, id: usize) -> Result<(), Failure>;
+    /// Waits until a server is ready, if `run` does not wait for that.
+    fn await_ready(&mut self, _id: usize) -> Result<(), Failure> {
+        Ok(())
+    }
     /// The name of the database and its version.
     fn version(&self) -> String;
     /// The command that connects a client to a server.
@@ -65,7 +80,9 @@ trait Servers {
         false
     }
     /// Holds back what the leader sends.
-    fn hold(&mut self, leader: usize);
+    fn hold(&mut self, leader: usize) {
+        self.networks().iter().for_each(|network| network.cut_off(leader));
+    }
     /// Lets a follower receive what the leader has.
     fn replicate(&mut self, _to: usize) {}
     /// Holds back all messages between a server and the others.
@@ -84,14 +101,20 @@ trait Servers {
     fn patience(&self) -> Option<Duration> {
         None
     }
-    /// Whether the servers elect their leader.
+    /// Whether the servers elect their leader, as most do that all know each other.
     fn elects(&self) -> bool {
-        false
+        !self.networks().is_empty()
     }
     /// Kills the process of a server.
-    fn kill(&mut self, id: usize);
+    fn kill(&mut self, id: usize) {
+        self.machine().kill(id);
+        self.networks().iter().for_each(|network| network.end(id));
+    }
     /// Starts a server that was killed.
-    fn start_again(&mut self, id: usize) -> Result<(), Failure>;
+    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
+        self.run(id)?;
+        self.await_ready(id)
+    }
     /// The follower that becomes the leader: `wanted`, or the one that the followers elect by
     /// themselves.
     fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
@@ -102,8 +125,14 @@ trait Servers {
     fn promote(&mut self, _id: usize) -> Result<String, Failure> {
         Ok(String::new())
     }
-    /// Makes a server a follower of `leader`.
-    fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure>;
+    /// Makes a server a follower of the leader.
+    fn rejoin(&mut self, id: usize, _leader: usize) -> Result<(), Failure> {
+        self.networks().iter().for_each(|network| network.connect(id));
+        if !self.machine().is_running(id) {
+            self.run(id)?;
+        }
+        self.await_ready(id)
+    }
     /// Slows down what a follower does with a write after it has acknowledged it, until it
     /// restarts.
     fn delay(&mut self, _id: usize) -> Result<(), Failure> {
@@ -131,7 +160,7 @@ trait Servers {
     }
 }
 
-/// Starts a leader with these settings, and followers with these names.
+/// Starts a server with these settings for each name. The first one leads.
 type Start = fn(&Chosen<'_>, &[String]) -> Result<Box<dyn Servers>, Failure>;
 
 /// The names of all databases whose servers can be started.
@@ -210,7 +239,7 @@ fn survive(
     if names.len() < 2 {
         return Err(Failure::Usage("a single server has no failover".to_owned()));
     }
-    let mut servers = start(engine, chosen, &names)?;
+    let mut servers = (engine.start)(chosen, &names)?;
     servers.watch()?;
     introduce(&*servers, chosen, &names, out)?;
     let confirmed = translation.pairs().any(|pair| pair == ("read", "read-index"));
@@ -231,7 +260,7 @@ fn perform(
     out: &mut dyn Write,
 ) -> Result<Option<Outcome>, Failure> {
     let names = product.replicas(chosen, found.replicas);
-    let mut servers = start(engine, chosen, &names)?;
+    let mut servers = (engine.start)(chosen, &names)?;
     introduce(&*servers, chosen, &names, out)?;
     let mut stage = Stage::new(&mut *servers, &names);
     let is_cut_off = matches!(found.deeds.first(), Some(ServerAction::CutOff(_)));
@@ -282,26 +311,10 @@ fn introduce(
     Ok(writeln!(out)?)
 }
 
-/// Starts a leader with these settings, and its followers.
-fn start(
-    engine: &Engine,
-    chosen: &Chosen<'_>,
-    names: &[String],
-) -> Result<Box<dyn Servers>, Failure> {
-    let followers = names.iter().skip(1).filter_map(|name| name.split_once(' '));
-    let followers: Vec<_> = followers.map(|(_, name)| name.to_owned()).collect();
-    (engine.start)(chosen, &followers)
-}
-
 /// The usual settings of `product`, or the nearest that its servers can be started with.
 fn plain(product: &'static Product) -> Chosen<'static> {
     let said = if product.name == "rabbitmq" { product.safest } else { &[] };
     Chosen::new(product, said.iter().map(|(name, value)| ((*name).into(), (*value).into())))
-}
-
-/// The recipe of a product that has one.
-fn recipe(chosen: &Chosen<'_>) -> Recipe {
-    chosen.recipe().unwrap_or_default()
 }
 
 /// How the servers called `name` are started, or else those of `product`.
@@ -320,12 +333,4 @@ fn engine(name: &str, product: &Product) -> Result<&'static Engine, Failure> {
             others.join(", ")
         ))
     })
-}
-
-fn key(key: &Key) -> String {
-    String::from_utf8_lossy(key.as_bytes()).into_owned()
-}
-
-fn text(value: &Value) -> String {
-    String::from_utf8_lossy(value.as_bytes()).into_owned()
 }

@@ -8,10 +8,10 @@ use std::process::Command;
 use crate::products::Chosen;
 use holdfast_contract::vocabulary::Operation;
 
-use super::machine::{Machine, free_port, installed, until};
+use super::Servers;
+use super::machine::{Machine, free_port, installed, wait_for};
 use super::mongosh::Shell;
 use super::network::Network;
-use super::{Servers, key, text};
 use holdfast_scenarios::error::Failure;
 
 const MISSING: &str = "no MongoDB server with mongosh is installed here: see \
@@ -48,10 +48,8 @@ impl MongoDb {
     pub(super) fn start(chosen: &Chosen<'_>, members: usize) -> Result<Self, Failure> {
         let (server, client) = programs()?;
         let machine = Machine::new("mongodb")?;
-        let ports: Result<Vec<_>, _> = (0..members).map(|_| free_port()).collect();
-        let ports = ports?;
-        let network = Network::among(&ports, &machine.folder);
-        let network = network.map_err(Failure::while_doing("starting relays"))?;
+        let ports = (0..members).map(|_| free_port()).collect::<Result<Vec<_>, _>>()?;
+        let network = Network::among(&ports, &machine.folder)?;
         let write = chosen.get("w");
         let write = if write == "majority" { "'majority'" } else { write }.to_owned();
         let write = if chosen.is_on("j") { format!("{write}, j: true") } else { write };
@@ -80,18 +78,6 @@ impl MongoDb {
         Ok(all)
     }
 
-    /// Starts the process of a server, and waits until it answers.
-    fn run(&mut self, id: usize) -> Result<(), Failure> {
-        let folder = self.machine.server_folder(id)?;
-        let mut server = self.machine.command(&self.server);
-        server.current_dir(&folder).args(["--dbpath", ".", "--bind_ip", "127.0.0.1", "--quiet"]);
-        server.args(["--port", &self.ports[id].to_string(), "--replSet", "rs", "--nounixsocket"]);
-        server.args(["--wiredTigerCacheSizeGB", "0.25"]);
-        self.machine.start(id, &mut server)?;
-        let port = self.ports[id];
-        self.machine.await_port(id, port, "MongoDB")
-    }
-
     /// The value of an expression at a server.
     fn query(&self, id: usize, expression: &str) -> Result<String, Failure> {
         let mut shells = self.shells.borrow_mut();
@@ -113,6 +99,26 @@ impl MongoDb {
 }
 
 impl Servers for MongoDb {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn networks(&self) -> &[Network] {
+        std::slice::from_ref(&self.network)
+    }
+
+    /// Starts the process of a server, and waits until it answers.
+    fn run(&mut self, id: usize) -> Result<(), Failure> {
+        let folder = self.machine.server_folder(id)?;
+        let mut server = self.machine.command(&self.server);
+        server.current_dir(&folder).args(["--dbpath", ".", "--bind_ip", "127.0.0.1", "--quiet"]);
+        server.args(["--port", &self.ports[id].to_string(), "--replSet", "rs", "--nounixsocket"]);
+        server.args(["--wiredTigerCacheSizeGB", "0.25"]);
+        self.machine.start(id, &mut server)?;
+        let port = self.ports[id];
+        self.machine.await_port(id, port, "MongoDB")
+    }
+
     fn version(&self) -> String {
         let said = self.machine.run(Command::new(&self.server).arg("--version"));
         let said = said.unwrap_or_default();
@@ -127,15 +133,12 @@ impl Servers for MongoDb {
     fn statement(&self, operation: &Operation) -> Option<String> {
         let (write, read) = &self.concerns;
         match operation {
-            Operation::Read { key: wanted } => Some(format!(
-                "db.store.find({{_id: '{}'}}).readConcern('{read}').toArray()[0]?.value",
-                key(wanted)
+            Operation::Read { key } => Some(format!(
+                "db.store.find({{_id: '{key}'}}).readConcern('{read}').toArray()[0]?.value"
             )),
-            Operation::Write { key: wanted, value } => Some(format!(
-                "db.store.replaceOne({{_id: '{}'}}, {{value: {}}},\n  {{upsert: true, writeConcern: {{w: {write}}}}})\
-                 .acknowledged",
-                key(wanted),
-                text(value)
+            Operation::Write { key, value } => Some(format!(
+                "db.store.replaceOne({{_id: '{key}'}}, {{value: {value}}},\n  {{upsert: true, writeConcern: {{w: {write}}}}})\
+                 .acknowledged"
             )),
             _ => None,
         }
@@ -147,17 +150,9 @@ impl Servers for MongoDb {
 
     fn is_waiting(&self, id: usize, operation: &Operation) -> bool {
         // The leader has the write at once, and then waits for the others.
-        let Operation::Write { key: wanted, value } = operation else { return false };
-        let written = format!("db.store.findOne({{_id: '{}'}})?.value", key(wanted));
-        self.query(id, &written).is_ok_and(|written| written == text(value))
-    }
-
-    fn hold(&mut self, leader: usize) {
-        self.network.cut_off(leader);
-    }
-
-    fn elects(&self) -> bool {
-        true
+        let Operation::Write { key, value } = operation else { return false };
+        let written = format!("db.store.findOne({{_id: '{key}'}})?.value");
+        self.query(id, &written).is_ok_and(|written| written == value.to_string())
     }
 
     fn kill(&mut self, id: usize) {
@@ -166,21 +161,14 @@ impl Servers for MongoDb {
         self.network.end(id);
     }
 
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)
-    }
-
     fn promote(&mut self, id: usize) -> Result<String, Failure> {
         let script = "db.adminCommand({replSetStepUp: 1}).ok";
         // A candidate needs the votes of others, which may not know of each other yet.
-        let leads = until(|| {
+        wait_for(&format!("MongoDB: member {id} is not elected"), || {
             // ignored: another try follows.
             let _ = self.query(id, script);
             self.query(id, "db.hello().isWritablePrimary").is_ok_and(|leads| leads == "true")
-        });
-        if !leads {
-            return Err(Failure::Usage(format!("MongoDB: member {id} is not elected")));
-        }
+        })?;
         Ok(script.to_owned())
     }
 
@@ -191,10 +179,8 @@ impl Servers for MongoDb {
         }
         let follows =
             "['SECONDARY', 'PRIMARY'].includes(rs.status().members.find(one => one.self).stateStr)";
-        if until(|| self.query(id, follows).is_ok_and(|follows| follows == "true")) {
-            return Ok(());
-        }
-        Err(Failure::Usage(format!("MongoDB: member {id} does not follow")))
+        let problem = format!("MongoDB: member {id} does not follow");
+        wait_for(&problem, || self.query(id, follows).is_ok_and(|follows| follows == "true"))
     }
 
     fn value(&self, name: &str) -> Option<String> {

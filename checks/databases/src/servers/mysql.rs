@@ -9,10 +9,10 @@ use std::time::Duration;
 use crate::products::{Chosen, Part, Recipe};
 use holdfast_contract::vocabulary::Operation;
 
-use super::machine::{Machine, free_port, until};
+use super::Servers;
+use super::machine::{Machine, free_port, until, wait_for};
 use super::relay::Relay;
 use super::variant::{EMPTY, Variant, statement};
-use super::{Servers, recipe};
 use holdfast_scenarios::error::Failure;
 
 /// A source with its replicas.
@@ -51,7 +51,7 @@ impl MySql {
             ports: Vec::new(),
             numbers: vec![0; 1 + replicas],
             relays: BTreeMap::new(),
-            recipe: recipe(chosen),
+            recipe: chosen.recipe().unwrap_or_default(),
             compares: chosen.get("failover").starts_with("most-advanced"),
             patience: patience.ok().filter(|time| *time < Duration::from_mins(1)),
         };
@@ -126,21 +126,8 @@ impl MySql {
         self.query(id, &format!("{}{}, {options}", self.variant.follow, relay.port))?;
         self.query(id, "START REPLICA")?;
         self.relays.insert(id, relay);
-        if until(|| self.has_received(id, leader) && self.has_applied(id)) {
-            return Ok(());
-        }
-        let name = self.variant.name;
-        Err(Failure::Usage(format!("{name}: replica {id} does not follow the source")))
-    }
-
-    /// Starts the process of a server, and waits until it answers.
-    fn run(&mut self, id: usize) -> Result<(), Failure> {
-        let file = self.machine.folder.join(format!("{id}.cnf"));
-        let mut server = self.machine.command(&self.server);
-        self.machine.start(id, server.arg(format!("--defaults-file={}", file.display())))?;
-        let mut client = self.question(id, &["-e", "SELECT 1"]);
-        let answers = |said: &Output| said.status.success();
-        self.machine.await_answer(id, self.variant.name, &mut client, answers)
+        let problem = format!("{}: replica {id} does not follow the source", self.variant.name);
+        wait_for(&problem, || self.has_received(id, leader) && self.has_applied(id))
     }
 
     /// A client that asks a server.
@@ -183,6 +170,20 @@ impl MySql {
 }
 
 impl Servers for MySql {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    /// Starts the process of a server, and waits until it answers.
+    fn run(&mut self, id: usize) -> Result<(), Failure> {
+        let file = self.machine.folder.join(format!("{id}.cnf"));
+        let mut server = self.machine.command(&self.server);
+        self.machine.start(id, server.arg(format!("--defaults-file={}", file.display())))?;
+        let mut client = self.question(id, &["-e", "SELECT 1"]);
+        let answers = |said: &Output| said.status.success();
+        self.machine.await_answer(id, self.variant.name, &mut client, answers)
+    }
+
     fn version(&self) -> String {
         let version = self.query(0, "SELECT VERSION()").unwrap_or_default();
         let number = version.split('-').next().unwrap_or_default();
@@ -207,26 +208,18 @@ impl Servers for MySql {
     }
 
     fn hold(&mut self, _: usize) {
-        self.relays.values().for_each(Relay::hold);
+        self.relays.values().for_each(|relay| relay.valve.hold());
     }
 
     fn replicate(&mut self, to: usize) {
         let Some(relay) = self.relays.get(&to) else { return };
-        relay.open();
+        relay.valve.open();
         until(|| self.has_received(to, 0));
-        relay.hold();
+        relay.valve.hold();
     }
 
     fn patience(&self) -> Option<Duration> {
         self.patience
-    }
-
-    fn kill(&mut self, id: usize) {
-        self.machine.kill(id);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)
     }
 
     fn promote(&mut self, id: usize) -> Result<String, Failure> {

@@ -8,9 +8,9 @@ use std::process::Command;
 use crate::products::Chosen;
 use holdfast_contract::vocabulary::Operation;
 
-use super::machine::{Machine, free_port, installed, until, until_first_leads};
+use super::Servers;
+use super::machine::{Machine, free_port, installed, until, until_first_leads, wait_for};
 use super::network::Network;
-use super::{Servers, key, text};
 use holdfast_scenarios::error::Failure;
 
 const MISSING: &str = "no NATS server with bash is installed here: apt-get install nats-server, or see https://nats.io/download";
@@ -64,8 +64,7 @@ impl Nats {
         let ports = (0..servers).map(|_| Ok([free_port()?, free_port()?]));
         let ports = ports.collect::<Result<Vec<_>, Failure>>()?;
         let among: Vec<_> = ports.iter().map(|[_, port]| *port).collect();
-        let network = Network::among(&among, &machine.folder);
-        let network = network.map_err(Failure::while_doing("starting relays"))?;
+        let network = Network::among(&among, &machine.folder)?;
         fs::write(machine.folder.join("client"), CLIENT)
             .map_err(Failure::while_doing("writing a client of NATS"))?;
         let mut all = Self { machine, server, ports, network, settings: chosen.lines() };
@@ -77,10 +76,8 @@ impl Nats {
             "{{\"name\":\"x\",\"subjects\":[\"x\"],\"num_replicas\":{servers},\"max_msgs_per_subject\":1,\
              \"storage\":\"file\"}}"
         );
-        if !until(|| all.request(0, "$JS.API.STREAM.CREATE.x", &stream).is_ok()) {
-            let last = all.machine.last_words(0);
-            return Err(Failure::Usage(format!("NATS: no stream can be made: {last}")));
-        }
+        let is_made = until(|| all.request(0, "$JS.API.STREAM.CREATE.x", &stream).is_ok());
+        all.machine.require(0, is_made, "NATS: no stream can be made")?;
         until_first_leads("NATS", || {
             let leads = all.elected(0)? == 0;
             if !leads {
@@ -89,8 +86,62 @@ impl Nats {
             }
             Ok(leads)
         })?;
-        (0..servers).try_for_each(|id| all.follows(id))?;
+        (0..servers).try_for_each(|id| all.await_ready(id))?;
         Ok(all)
+    }
+
+    /// Lets the first server lead what the servers know of all streams: otherwise, it notices soon
+    /// that it is cut off.
+    fn lead_metadata(&mut self) -> Result<(), Failure> {
+        let leads = |all: &Self, id: usize| {
+            let log = fs::read_to_string(all.machine.log(id)).unwrap_or_default();
+            let last = log.lines().rfind(|line| line.contains("metadata leader"));
+            last.is_some_and(|line| line.contains("Self is new"))
+        };
+        let mut leader = None;
+        until_first_leads("NATS", || {
+            if let Some(other) = leader {
+                self.kill(other);
+            }
+            let running: Vec<_> = (0..self.ports.len()).filter(|id| leader != Some(*id)).collect();
+            let old = leader;
+            wait_for("NATS: no server is elected", || {
+                leader = running.iter().copied().find(|id| leads(self, *id));
+                leader.is_some()
+            })?;
+            if let Some(old) = old {
+                self.run(old)?;
+            }
+            Ok(leader == Some(0))
+        })
+    }
+
+    /// The answer of a service of the server.
+    fn request(&self, id: usize, subject: &str, payload: &str) -> Result<String, Failure> {
+        let mut client = Command::new("timeout");
+        client.args(["5", "sh", "-c", &self.shell(id), &publish(subject, payload)]);
+        self.machine.run(&mut client)
+    }
+
+    /// The reported status of the stream's replicas, if the stream has a leader.
+    fn replicas(&self, id: usize) -> Option<serde_json::Value> {
+        let said = self.request(id, "$JS.API.STREAM.INFO.x", "").ok()?;
+        serde_json::from_str::<serde_json::Value>(&said).ok()?.get("cluster").cloned()
+    }
+}
+
+/// The protocol lines that publish a message and subscribe to its reply.
+fn publish(subject: &str, payload: &str) -> String {
+    format!("SUB answer 1\nPUB {subject} answer {}\n{payload}", payload.len())
+}
+
+impl Servers for Nats {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn networks(&self) -> &[Network] {
+        std::slice::from_ref(&self.network)
     }
 
     /// Starts the process of a server, and waits until it answers.
@@ -118,68 +169,18 @@ impl Nats {
         self.machine.await_port(id, clients, "NATS")
     }
 
-    /// Lets the first server lead what the servers know of all streams: otherwise, it notices soon
-    /// that it is cut off.
-    fn lead_metadata(&mut self) -> Result<(), Failure> {
-        let leads = |all: &Self, id: usize| {
-            let log = fs::read_to_string(all.machine.log(id)).unwrap_or_default();
-            let last = log.lines().rfind(|line| line.contains("metadata leader"));
-            last.is_some_and(|line| line.contains("Self is new"))
-        };
-        let mut leader = None;
-        until_first_leads("NATS", || {
-            if let Some(other) = leader {
-                self.kill(other);
-            }
-            let running: Vec<_> = (0..self.ports.len()).filter(|id| leader != Some(*id)).collect();
-            let old = leader;
-            if !until(|| {
-                leader = running.iter().copied().find(|id| leads(self, *id));
-                leader.is_some()
-            }) {
-                return Err(Failure::Usage("NATS: no server is elected".to_owned()));
-            }
-            if let Some(old) = old {
-                self.run(old)?;
-            }
-            Ok(leader == Some(0))
-        })
-    }
-
-    /// The answer of a service of the server.
-    fn request(&self, id: usize, subject: &str, payload: &str) -> Result<String, Failure> {
-        let mut client = Command::new("timeout");
-        client.args(["5", "sh", "-c", &self.shell(id), &publish(subject, payload)]);
-        self.machine.run(&mut client)
-    }
-
-    /// The reported status of the stream's replicas, if the stream has a leader.
-    fn replicas(&self, id: usize) -> Option<serde_json::Value> {
-        let said = self.request(id, "$JS.API.STREAM.INFO.x", "").ok()?;
-        serde_json::from_str::<serde_json::Value>(&said).ok()?.get("cluster").cloned()
-    }
-
     /// Waits until a replica has what the leader has.
-    fn follows(&self, id: usize) -> Result<(), Failure> {
+    fn await_ready(&mut self, id: usize) -> Result<(), Failure> {
         let name = format!("server{id}");
         let is_current = |cluster: &serde_json::Value| {
             let mut others = cluster["replicas"].as_array().into_iter().flatten();
             cluster["leader"] == *name
                 || others.any(|one| one["name"] == *name && one["current"] == true)
         };
-        if until(|| self.replicas(id).as_ref().is_some_and(is_current)) {
-            return Ok(());
-        }
-        Err(Failure::Usage(format!("NATS: replica {id} does not follow")))
+        let problem = format!("NATS: replica {id} does not follow");
+        wait_for(&problem, || self.replicas(id).as_ref().is_some_and(is_current))
     }
-}
 
-/// The protocol lines that publish a message and subscribe to its reply.
-fn publish(subject: &str, payload: &str) -> String {
-    format!("SUB answer 1\nPUB {subject} answer {}\n{payload}", payload.len())
-}
-
-impl Servers for Nats {
     fn version(&self) -> String {
         let said = self.machine.run(Command::new(&self.server).arg("--version"));
         let said = said.unwrap_or_default();
@@ -192,11 +193,11 @@ impl Servers for Nats {
 
     fn statement(&self, operation: &Operation) -> Option<String> {
         match operation {
-            Operation::Read { key: wanted } => {
-                let last = format!("{{\"last_by_subj\":\"{}\"}}", key(wanted));
+            Operation::Read { key } => {
+                let last = format!("{{\"last_by_subj\":\"{key}\"}}");
                 Some(publish("$JS.API.STREAM.MSG.GET.x", &last))
             }
-            Operation::Write { key: wanted, value } => Some(publish(&key(wanted), &text(value))),
+            Operation::Write { key, value } => Some(publish(&key.to_string(), &value.to_string())),
             _ => None,
         }
     }
@@ -210,35 +211,9 @@ impl Servers for Nats {
         self.network.keeps_waiting(id)
     }
 
-    fn hold(&mut self, leader: usize) {
-        self.network.cut_off(leader);
-    }
-
-    fn elects(&self) -> bool {
-        true
-    }
-
-    fn kill(&mut self, id: usize) {
-        self.machine.kill(id);
-        self.network.end(id);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)?;
-        self.follows(id)
-    }
-
     fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
         self.network.elected("NATS", &self.machine, || {
             self.replicas(wanted)?["leader"].as_str()?.strip_prefix("server")?.parse().ok()
         })
-    }
-
-    fn rejoin(&mut self, id: usize, _: usize) -> Result<(), Failure> {
-        self.network.connect(id);
-        if !self.machine.is_running(id) {
-            self.run(id)?;
-        }
-        self.follows(id)
     }
 }

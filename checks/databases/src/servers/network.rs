@@ -17,18 +17,17 @@ use holdfast_scenarios::error::Failure;
 #[derive(Debug)]
 pub(super) struct Network {
     relays: Vec<Relay>,
-    valves: Vec<Arc<Valve>>,
 }
 
 impl Network {
     /// A network among the servers at `ports`, which run in folders below `folder`.
-    pub(super) fn among(ports: &[u16], folder: &Path) -> io::Result<Self> {
+    pub(super) fn among(ports: &[u16], folder: &Path) -> Result<Self, Failure> {
         Self::with_relays(ports, folder, |_| ANYWHERE)
     }
 
     /// Creates relays at `address` on the servers' own port numbers, for servers that can advertise
     /// another address but not another port.
-    pub(super) fn at(address: Ipv4Addr, ports: &[u16], folder: &Path) -> io::Result<Self> {
+    pub(super) fn at(address: Ipv4Addr, ports: &[u16], folder: &Path) -> Result<Self, Failure> {
         Self::with_relays(ports, folder, |port| SocketAddrV4::new(address, port))
     }
 
@@ -36,7 +35,7 @@ impl Network {
         ports: &[u16],
         folder: &Path,
         address: impl Fn(u16) -> SocketAddrV4,
-    ) -> io::Result<Self> {
+    ) -> Result<Self, Failure> {
         let valves: Vec<_> = ports.iter().map(|_| Arc::new(Valve::default())).collect();
         let relay = |(id, port): (usize, &u16)| {
             let (folder, valves) = (folder.to_owned(), valves.clone());
@@ -47,7 +46,7 @@ impl Network {
             })
         };
         let relays: io::Result<_> = ports.iter().enumerate().map(relay).collect();
-        Ok(Self { relays: relays?, valves })
+        Ok(Self { relays: relays.map_err(Failure::while_doing("starting relays"))? })
     }
 
     /// The port at which the others reach a server.
@@ -57,12 +56,12 @@ impl Network {
 
     /// Holds back all messages between a server and the others.
     pub(super) fn cut_off(&self, id: usize) {
-        self.valves[id].hold();
+        self.relays[id].valve.hold();
     }
 
     /// Whether messages between a server and the others are held back.
     pub(super) fn is_cut_off(&self, id: usize) -> bool {
-        !self.valves[id].is_open()
+        !self.relays[id].valve.is_open()
     }
 
     /// Whether a write waits for other servers, for products that do not report this. It is assumed
@@ -95,12 +94,12 @@ impl Network {
     /// Ends the connections of a server that was killed while it was cut off: the others would wait
     /// for it.
     pub(super) fn end(&self, id: usize) {
-        self.valves[id].end();
+        self.relays[id].valve.end();
     }
 
     /// Lets messages pass again between a server and the others.
     pub(super) fn connect(&self, id: usize) {
-        self.valves[id].open();
+        self.relays[id].valve.open();
     }
 }
 

@@ -9,7 +9,7 @@ use crate::products::{Chosen, Observation, Outcome, Product, Promise, find, is_s
 
 use super::counterexample::MULTI_LEADER;
 use super::engines::{ENGINES, Engine};
-use super::{Search, counterexample, names, perform, plain, start, survive};
+use super::{Search, counterexample, names, perform, plain, survive};
 use holdfast_scenarios::error::Failure;
 use holdfast_scenarios::verdict::Status;
 
@@ -35,7 +35,7 @@ pub fn execute(
         let names: Vec<_> = names().collect();
         return Err(Failure::Usage(format!("{said} {}", names.join(", "))));
     }
-    let search = search.within(search.time.or(Some(TIME)));
+    let search = Search { time: search.time.or(Some(TIME)), ..*search };
     let (mut seen, mut status) = (BTreeSet::new(), Status::Fine);
     for engine in ENGINES {
         let Some(product) = find(engine.product) else { continue };
@@ -72,7 +72,7 @@ fn observe(
     seen: &mut BTreeSet<String>,
     rows: &mut Vec<Observation>,
 ) -> Result<String, Failure> {
-    let server = start(engine, &plain(product), &[String::new()])?.version();
+    let server = (engine.start)(&plain(product), &[String::new()])?.version();
     if !seen.insert(server.clone()) {
         return Ok(server);
     }

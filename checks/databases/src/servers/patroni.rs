@@ -55,8 +55,7 @@ impl Patroni {
         let ports = (0..servers).map(|_| Ok([free_port()?, free_port()?]));
         let ports = ports.collect::<Result<Vec<_>, Failure>>()?;
         let among: Vec<_> = ports.iter().map(|[port, _]| *port).collect();
-        let network = Network::among(&among, &machine.folder);
-        let network = network.map_err(Failure::while_doing("starting relays"))?;
+        let network = Network::among(&among, &machine.folder)?;
         fs::write(machine.folder.join("sitecustomize.py"), ONE_GROUP)
             .map_err(Failure::while_doing("configuring Python"))?;
         let store = free_port()?;
@@ -83,6 +82,35 @@ impl Patroni {
         all.query(0, "INSERT INTO store VALUES (NULL, NULL, NULL)")?;
         (1..servers).try_for_each(|id| all.start_again(id))?;
         Ok(all)
+    }
+
+    /// Fetches `path` from a server's Patroni API.
+    fn asked(&self, id: usize, path: &str) -> Option<String> {
+        let url = format!("http://127.0.0.1:{}/{path}", self.ports[id][1]);
+        self.machine.run(Command::new("curl").args(["-sSf", "--max-time", "5", &url])).ok()
+    }
+
+    /// The primary that a server knows, once it accepts writes.
+    fn primary(&self, id: usize) -> Option<usize> {
+        let cluster: Value = serde_json::from_str(&self.asked(id, "cluster")?).ok()?;
+        let primary = cluster["members"].as_array()?.iter().find(|one| one["role"] == "leader")?;
+        let primary = primary["name"].as_str()?.strip_prefix("server")?.parse().ok()?;
+        let is_promoted = self.query(primary, "SELECT pg_is_in_recovery()").ok()? == "f";
+        is_promoted.then_some(primary)
+    }
+
+    fn query(&self, id: usize, sql: &str) -> Result<String, Failure> {
+        self.machine.run(&mut question(&self.tools, self.ports[id][0], sql))
+    }
+}
+
+impl Servers for Patroni {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn networks(&self) -> &[Network] {
+        std::slice::from_ref(&self.network)
     }
 
     /// Starts the Patroni of a server, which starts PostgreSQL.
@@ -122,24 +150,9 @@ impl Patroni {
         self.machine.start(id, server.arg(&file))
     }
 
-    /// Fetches `path` from a server's Patroni API.
-    fn asked(&self, id: usize, path: &str) -> Option<String> {
-        let url = format!("http://127.0.0.1:{}/{path}", self.ports[id][1]);
-        self.machine.run(Command::new("curl").args(["-sSf", "--max-time", "5", &url])).ok()
-    }
-
-    /// The primary that a server knows, once it accepts writes.
-    fn primary(&self, id: usize) -> Option<usize> {
-        let cluster: Value = serde_json::from_str(&self.asked(id, "cluster")?).ok()?;
-        let primary = cluster["members"].as_array()?.iter().find(|one| one["role"] == "leader")?;
-        let primary = primary["name"].as_str()?.strip_prefix("server")?.parse().ok()?;
-        let is_promoted = self.query(primary, "SELECT pg_is_in_recovery()").ok()? == "f";
-        is_promoted.then_some(primary)
-    }
-
     /// Waits until a server follows a primary, which has a synchronous standby if it is to have
     /// one.
-    fn follows(&mut self, id: usize) -> Result<(), Failure> {
+    fn await_ready(&mut self, id: usize) -> Result<(), Failure> {
         let is_synchronous =
             self.settings.iter().any(|line| line.starts_with("synchronous_mode: "));
         let follows = |all: &Self| {
@@ -148,19 +161,10 @@ impl Patroni {
                 && all.primary(id).is_some()
                 && all.asked(id, "cluster").is_some_and(is_enough)
         };
-        if until(|| follows(self) || !self.machine.is_running(id)) && follows(self) {
-            return Ok(());
-        }
-        let last = self.machine.last_words(id);
-        Err(Failure::Usage(format!("Patroni: server {id} does not follow: {last}")))
+        let is_ready = until(|| follows(self) || !self.machine.is_running(id)) && follows(self);
+        self.machine.require(id, is_ready, &format!("Patroni: server {id} does not follow"))
     }
 
-    fn query(&self, id: usize, sql: &str) -> Result<String, Failure> {
-        self.machine.run(&mut question(&self.tools, self.ports[id][0], sql))
-    }
-}
-
-impl Servers for Patroni {
     fn version(&self) -> String {
         let said = self.machine.run(Command::new(&self.patroni).arg("--version"));
         let server = self.query(0, "SHOW server_version").unwrap_or_default();
@@ -185,10 +189,6 @@ impl Servers for Patroni {
         self.query(id, WAITING).is_ok_and(|waiting| waiting != "0")
     }
 
-    fn hold(&mut self, leader: usize) {
-        self.network.cut_off(leader);
-    }
-
     /// Without a pause, Patroni would stop a primary before its lease ends.
     fn cut_off(&mut self, id: usize) {
         self.network.cut_off(id);
@@ -199,25 +199,11 @@ impl Servers for Patroni {
         "is cut off from the others, and its Patroni is paused"
     }
 
-    fn kill(&mut self, id: usize) {
-        self.machine.kill(id);
-        self.network.end(id);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)?;
-        self.follows(id)
+    fn elects(&self) -> bool {
+        false
     }
 
     fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
         self.network.elected("Patroni", &self.machine, || self.primary(wanted))
-    }
-
-    fn rejoin(&mut self, id: usize, _: usize) -> Result<(), Failure> {
-        self.network.connect(id);
-        if !self.machine.is_running(id) {
-            self.run(id)?;
-        }
-        self.follows(id)
     }
 }

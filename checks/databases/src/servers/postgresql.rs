@@ -8,9 +8,9 @@ use std::process::Command;
 use crate::products::{Chosen, Part, Recipe};
 use holdfast_contract::vocabulary::Operation;
 
-use super::machine::{Machine, free_port, installed, until};
+use super::Servers;
+use super::machine::{Machine, free_port, installed, until, wait_for};
 use super::relay::Relay;
-use super::{Servers, key, recipe, text};
 use holdfast_scenarios::error::Failure;
 
 const MISSING: &str = "no PostgreSQL server is installed here: apt-get install postgresql, or the package of your system";
@@ -50,22 +50,21 @@ pub(super) struct PostgreSql {
 }
 
 impl PostgreSql {
-    /// Starts a primary with these settings, and a standby for each of `standbys`. All have the
-    /// same data.
-    pub(super) fn start(chosen: &Chosen<'_>, standbys: &[String]) -> Result<Self, Failure> {
+    /// Starts a primary with these settings, and a standby for each further name, such as
+    /// `standby a`. All have the same data.
+    pub(super) fn start(chosen: &Chosen<'_>, names: &[String]) -> Result<Self, Failure> {
+        let standbys = names.iter().skip(1).filter_map(|name| name.split_once(' '));
+        let standbys: Vec<_> = standbys.map(|(_, name)| name.to_owned()).collect();
         let programs = programs()?;
         let mut all = Self {
             machine: Machine::new("postgres")?,
             programs,
-            ports: Vec::new(),
+            ports: (0..=standbys.len()).map(|_| free_port()).collect::<Result<_, _>>()?,
             relays: BTreeMap::new(),
-            names: standbys.first().into_iter().chain(standbys).cloned().collect(),
+            names: standbys.first().into_iter().chain(&standbys).cloned().collect(),
             primary: 0,
-            recipe: recipe(chosen),
+            recipe: chosen.recipe().unwrap_or_default(),
         };
-        for _ in 0..=standbys.len() {
-            all.ports.push(free_port()?);
-        }
         let mut initdb = all.machine.command(&all.programs.join("initdb"));
         all.machine.run(initdb.args(["-D", "0", "-U", "postgres", "-A", "trust", "--no-sync"]))?;
         // Standbys are copies, with the same file.
@@ -114,10 +113,8 @@ impl PostgreSql {
         let follows = format!(
             "SELECT state FROM pg_stat_replication WHERE application_name = '{name}' AND state = 'streaming'"
         );
-        if until(|| self.query(leader, &follows).is_ok_and(|state| state == "streaming")) {
-            return Ok(());
-        }
-        Err(Failure::Usage(format!("standby {name} does not follow the primary")))
+        let problem = format!("standby {name} does not follow the primary");
+        wait_for(&problem, || self.query(leader, &follows).is_ok_and(|state| state == "streaming"))
     }
 
     /// Adds lines to the configuration of a server.
@@ -126,30 +123,6 @@ impl PostgreSql {
         let text = fs::read_to_string(&file);
         text.and_then(|text| fs::write(&file, format!("{text}\n{lines}\n")))
             .map_err(Failure::while_doing(format!("writing {}", file.display())))
-    }
-
-    /// Starts the process of a server, and waits until it answers.
-    fn run(&mut self, id: usize) -> Result<(), Failure> {
-        let (data, port) = (id.to_string(), self.ports[id].to_string());
-        let answers = until(|| {
-            // The processes of a killed server may still hold its memory: until then, a new one
-            // ends at once.
-            if !self.machine.is_running(id) {
-                let mut server = self.machine.command(&self.programs.join("postgres"));
-                if self.machine.start(id, server.args(["-D", &data, "-p", &port])).is_err() {
-                    return false;
-                }
-            }
-            self.query(id, "SELECT 1").is_ok()
-        });
-        if answers {
-            Ok(())
-        } else {
-            Err(Failure::Usage(format!(
-                "PostgreSQL does not start: {}",
-                self.machine.last_words(id)
-            )))
-        }
     }
 
     fn query(&self, id: usize, sql: &str) -> Result<String, Failure> {
@@ -174,15 +147,34 @@ pub(super) fn question(programs: &Path, port: u16, sql: &str) -> Command {
 /// The SQL statement for an operation.
 pub(super) fn statement(operation: &Operation) -> Option<String> {
     match operation {
-        Operation::Read { key: wanted } => Some(format!("SELECT {} FROM store;", key(wanted))),
-        Operation::Write { key: wanted, value } => {
-            Some(format!("UPDATE store SET {} = {};", key(wanted), text(value)))
-        }
+        Operation::Read { key } => Some(format!("SELECT {key} FROM store;")),
+        Operation::Write { key, value } => Some(format!("UPDATE store SET {key} = {value};")),
         _ => None,
     }
 }
 
 impl Servers for PostgreSql {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    /// Starts the process of a server, and waits until it answers.
+    fn run(&mut self, id: usize) -> Result<(), Failure> {
+        let (data, port) = (id.to_string(), self.ports[id].to_string());
+        let answers = until(|| {
+            // The processes of a killed server may still hold its memory: until then, a new one
+            // ends at once.
+            if !self.machine.is_running(id) {
+                let mut server = self.machine.command(&self.programs.join("postgres"));
+                if self.machine.start(id, server.args(["-D", &data, "-p", &port])).is_err() {
+                    return false;
+                }
+            }
+            self.query(id, "SELECT 1").is_ok()
+        });
+        self.machine.require(id, answers, "PostgreSQL does not start")
+    }
+
     fn version(&self) -> String {
         let mut server = Command::new(self.programs.join("postgres"));
         let said = self.machine.run(server.arg("--version")).unwrap_or_default();
@@ -207,24 +199,16 @@ impl Servers for PostgreSql {
     }
 
     fn hold(&mut self, _: usize) {
-        self.relays.values().for_each(Relay::hold);
+        self.relays.values().for_each(|relay| relay.valve.hold());
     }
 
     fn replicate(&mut self, to: usize) {
         let Some(relay) = self.relays.get(&to) else { return };
         let Ok(position) = self.query(0, "SELECT pg_current_wal_insert_lsn()") else { return };
-        relay.open();
+        relay.valve.open();
         let arrived = format!("SELECT pg_last_wal_receive_lsn() >= '{position}'");
         until(|| self.query(to, &arrived).is_ok_and(|arrived| arrived == "t"));
-        relay.hold();
-    }
-
-    fn kill(&mut self, id: usize) {
-        self.machine.kill(id);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)
+        relay.valve.hold();
     }
 
     fn promote(&mut self, id: usize) -> Result<String, Failure> {
@@ -245,12 +229,8 @@ impl Servers for PostgreSql {
         }
         for &id in self.relays.keys() {
             let is_true = |sql| self.query(id, sql).is_ok_and(|answer| answer == "t");
-            if !until(|| self.recipe.lines(Part::Drain).all(is_true)) {
-                return Err(Failure::Usage(format!(
-                    "standby {} does not replay its log",
-                    self.names[id]
-                )));
-            }
+            let problem = format!("standby {} does not replay its log", self.names[id]);
+            wait_for(&problem, || self.recipe.lines(Part::Drain).all(is_true))?;
             positions.push((self.query(id, position)?.parse::<u64>().ok(), id == wanted, id));
         }
         Ok(positions.into_iter().max().map_or(wanted, |(.., id)| id))

@@ -8,10 +8,10 @@ use std::process::Command;
 use crate::products::Chosen;
 use holdfast_contract::vocabulary::Operation;
 
+use super::Servers;
 use super::epmd::PortMapper;
-use super::machine::{Machine, free_port, installed, until};
+use super::machine::{Machine, free_port, installed, until, wait_for};
 use super::network::Network;
-use super::{Servers, key, text};
 use holdfast_scenarios::error::Failure;
 
 const MISSING: &str = "no RabbitMQ server with curl is installed here: apt-get install rabbitmq-server curl, or the \
@@ -63,10 +63,9 @@ impl RabbitMq {
         let free = || Ok([free_port()?, free_port()?, free_port()?]);
         let ports = (0..nodes).map(|_| free()).collect::<Result<Vec<_>, Failure>>()?;
         let among: Vec<_> = ports.iter().map(|[.., port]| *port).collect();
-        let doing = || Failure::while_doing("starting relays");
-        let network = Network::among(&among, &machine.folder).map_err(doing())?;
+        let network = Network::among(&among, &machine.folder)?;
         let relays = (0..nodes).map(|id| (format!("node{id}"), network.port(id))).collect();
-        let mapper = PortMapper::start(relays).map_err(doing())?;
+        let mapper = PortMapper::start(relays).map_err(Failure::while_doing("starting relays"))?;
         // Nodes that share a secret talk to each other.
         let mut cookie = machine.command("sh".as_ref());
         machine.run(cookie.args(["-c", "umask 077; echo holdfast >.erlang.cookie"]))?;
@@ -75,7 +74,7 @@ impl RabbitMq {
             all.run(id)?;
         }
         for id in 0..nodes {
-            all.answers(id)?;
+            all.await_ready(id)?;
         }
         // The node that makes a queue leads it.
         let queue = format!(
@@ -87,6 +86,37 @@ impl RabbitMq {
             all.follows(id, 0)?;
         }
         Ok(all)
+    }
+
+    /// Sends `request` to a server's HTTP API, and returns the response.
+    fn query(&self, id: usize, request: &str) -> Result<String, Failure> {
+        let request = format!("{}/{request}", self.client(id));
+        self.machine.run(Command::new("sh").args(["-c", &request]))
+    }
+
+    /// A field of what the HTTP API answers.
+    fn field(&self, id: usize, path: &str, name: &str) -> Option<serde_json::Value> {
+        let said = self.query(id, &format!("{path} --max-time 5")).ok()?;
+        serde_json::from_str::<serde_json::Value>(&said).ok()?.get(name).cloned()
+    }
+
+    /// Waits until the leader of the queue knows that a member is there.
+    fn follows(&self, id: usize, leader: usize) -> Result<(), Failure> {
+        let name = serde_json::json!(format!("node{id}@localhost"));
+        let online = || self.field(leader, QUEUE, "online");
+        wait_for(&format!("RabbitMQ: member {id} does not follow"), || {
+            online().is_some_and(|ids| ids.as_array().is_some_and(|ids| ids.contains(&name)))
+        })
+    }
+}
+
+impl Servers for RabbitMq {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn networks(&self) -> &[Network] {
+        std::slice::from_ref(&self.network)
     }
 
     /// Starts the process of a node.
@@ -129,42 +159,13 @@ impl RabbitMq {
         self.machine.start(id, &mut server)
     }
 
-    /// Sends `request` to a server's HTTP API, and returns the response.
-    fn query(&self, id: usize, request: &str) -> Result<String, Failure> {
-        let request = format!("{}/{request}", self.client(id));
-        self.machine.run(Command::new("sh").args(["-c", &request]))
-    }
-
-    /// A field of what the HTTP API answers.
-    fn field(&self, id: usize, path: &str, name: &str) -> Option<serde_json::Value> {
-        let said = self.query(id, &format!("{path} --max-time 5")).ok()?;
-        serde_json::from_str::<serde_json::Value>(&said).ok()?.get(name).cloned()
-    }
-
     /// Waits until a node serves clients.
-    fn answers(&mut self, id: usize) -> Result<(), Failure> {
+    fn await_ready(&mut self, id: usize) -> Result<(), Failure> {
         let is_there = |all: &Self| all.field(id, "overview", "rabbitmq_version").is_some();
-        if until(|| is_there(self) || !self.machine.is_running(id)) && is_there(self) {
-            return Ok(());
-        }
-        let last = self.machine.last_words(id);
-        Err(Failure::Usage(format!("RabbitMQ: node {id} does not answer: {last}")))
+        let is_ready = until(|| is_there(self) || !self.machine.is_running(id)) && is_there(self);
+        self.machine.require(id, is_ready, &format!("RabbitMQ: node {id} does not answer"))
     }
 
-    /// Waits until the leader of the queue knows that a member is there.
-    fn follows(&self, id: usize, leader: usize) -> Result<(), Failure> {
-        let name = serde_json::json!(format!("node{id}@localhost"));
-        let online = || self.field(leader, QUEUE, "online");
-        if until(|| {
-            online().is_some_and(|ids| ids.as_array().is_some_and(|ids| ids.contains(&name)))
-        }) {
-            return Ok(());
-        }
-        Err(Failure::Usage(format!("RabbitMQ: member {id} does not follow")))
-    }
-}
-
-impl Servers for RabbitMq {
     fn version(&self) -> String {
         let version = self.field(0, "overview", "rabbitmq_version").unwrap_or_default();
         format!("RabbitMQ {}", version.as_str().unwrap_or_default())
@@ -176,15 +177,12 @@ impl Servers for RabbitMq {
 
     fn statement(&self, operation: &Operation) -> Option<String> {
         match operation {
-            Operation::Read { key: wanted } => Some(format!(
-                "/queues/%2F/{}/get -d '{{\"count\": 1, \"ackmode\": \"ack_requeue_true\", \"encoding\": \"auto\"}}'",
-                key(wanted)
+            Operation::Read { key } => Some(format!(
+                "/queues/%2F/{key}/get -d '{{\"count\": 1, \"ackmode\": \"ack_requeue_true\", \"encoding\": \"auto\"}}'"
             )),
-            Operation::Write { key: wanted, value } => Some(format!(
-                "/exchanges/%2F/amq.default/publish \\\n  -d '{{\"routing_key\": \"{}\", \"payload\": \"{}\", \
-                 \"payload_encoding\": \"string\", \"properties\": {{}}}}'",
-                key(wanted),
-                text(value)
+            Operation::Write { key, value } => Some(format!(
+                "/exchanges/%2F/amq.default/publish \\\n  -d '{{\"routing_key\": \"{key}\", \"payload\": \"{value}\", \
+                 \"payload_encoding\": \"string\", \"properties\": {{}}}}'"
             )),
             _ => None,
         }
@@ -202,24 +200,6 @@ impl Servers for RabbitMq {
 
     fn is_waiting(&self, id: usize, _: &Operation) -> bool {
         self.network.keeps_waiting(id)
-    }
-
-    fn hold(&mut self, leader: usize) {
-        self.network.cut_off(leader);
-    }
-
-    fn elects(&self) -> bool {
-        true
-    }
-
-    fn kill(&mut self, id: usize) {
-        self.machine.kill(id);
-        self.network.end(id);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)?;
-        self.answers(id)
     }
 
     fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
@@ -240,7 +220,7 @@ impl Servers for RabbitMq {
         if !self.machine.is_running(id) {
             self.run(id)?;
         }
-        self.answers(id)?;
+        self.await_ready(id)?;
         self.follows(id, leader)
     }
 }

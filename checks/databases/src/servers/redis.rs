@@ -7,10 +7,10 @@ use std::process::{Command, Output};
 use crate::products::{Chosen, Part, Recipe};
 use holdfast_contract::vocabulary::Operation;
 
-use super::machine::{Machine, free_port, installed, until};
+use super::Servers;
+use super::machine::{Machine, free_port, installed, until, wait_for};
 use super::relay::Relay;
 use super::sentinel::{Sentinels, TIMEOUTS};
-use super::{Servers, key, recipe, text};
 use holdfast_scenarios::error::Failure;
 
 /// The names of the programs of one of the two products.
@@ -72,7 +72,7 @@ impl Redis {
         replicas: usize,
     ) -> Result<Self, Failure> {
         let (server, client) = variant.programs()?;
-        let recipe = recipe(chosen);
+        let recipe = chosen.recipe().unwrap_or_default();
         let settings = recipe.lines(Part::Server).collect::<Vec<_>>().join("\n");
         let (relays, fronts, ports) = (BTreeMap::new(), Vec::new(), Vec::new());
         let machine = Machine::new("redis")?;
@@ -84,7 +84,7 @@ impl Redis {
                 format!("bind 127.0.0.1\nport {port}\nrepl-diskless-sync-delay 0\n{settings}\n");
             all.machine.server_file(id, "redis.conf", &text)?;
             all.ports.push(port);
-            all.run(id, 0)?;
+            all.run(id)?;
         }
         if chosen.get("waitaof") != "0" && all.query(0, &["COMMAND", "INFO", "WAITAOF"]).is_empty()
         {
@@ -119,14 +119,10 @@ impl Redis {
     /// Waits until a server follows the primary at `port`, and has a copy.
     fn await_copy(&self, id: usize, port: u16) -> Result<(), Failure> {
         let signs = [format!("master_port:{port}"), "master_link_status:up".to_owned()];
-        let follows = || {
+        wait_for(&format!("replica {id} does not follow the primary"), || {
             let told = self.query(id, &["INFO", "replication"]);
             signs.iter().all(|sign| told.lines().any(|line| line == sign))
-        };
-        if until(follows) {
-            return Ok(());
-        }
-        Err(Failure::Usage(format!("replica {id} does not follow the primary")))
+        })
     }
 
     /// The primary that the Sentinels name, once it runs as one.
@@ -144,12 +140,12 @@ impl Redis {
 
     /// Starts the process of a server that takes the given number of microseconds to save a key,
     /// and waits until it answers.
-    fn run(&mut self, id: usize, delay: u32) -> Result<(), Failure> {
+    fn launch(&mut self, id: usize, delay: u32) -> Result<(), Failure> {
         let folder = self.machine.server_folder(id)?;
         let mut server = self.machine.command(&self.server);
         server.arg(folder.join("redis.conf")).arg("--dir").arg(&folder);
         self.machine.start(id, server.args(["--rdb-key-save-delay", &delay.to_string()]))?;
-        self.fronts.get(id).into_iter().for_each(Relay::open);
+        self.fronts.get(id).into_iter().for_each(|relay| relay.valve.open());
         let mut client = self.question(id, &["PING"]);
         let answers = |said: &Output| said.stdout.starts_with(b"PONG");
         let name = self.server.display().to_string();
@@ -175,6 +171,14 @@ impl Redis {
 }
 
 impl Servers for Redis {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn run(&mut self, id: usize) -> Result<(), Failure> {
+        self.launch(id, 0)
+    }
+
     fn version(&self) -> String {
         let said =
             self.machine.run(Command::new(&self.server).arg("--version")).unwrap_or_default();
@@ -190,9 +194,9 @@ impl Servers for Redis {
 
     fn statement(&self, operation: &Operation) -> Option<String> {
         match operation {
-            Operation::Read { key: wanted } => Some(format!("GET {}", key(wanted))),
-            Operation::Write { key: wanted, value } => {
-                let set = format!("SET {} {}", key(wanted), text(value));
+            Operation::Read { key } => Some(format!("GET {key}")),
+            Operation::Write { key, value } => {
+                let set = format!("SET {key} {value}");
                 // WAIT is about the writes of its own connection.
                 Some(
                     self.recipe.lines(Part::Client).fold(set, |set, wait| format!("{set}\n{wait}")),
@@ -218,12 +222,12 @@ impl Servers for Redis {
     }
 
     fn hold(&mut self, leader: usize) {
-        self.relays.values().chain(self.fronts.get(leader)).for_each(Relay::hold);
+        self.relays.values().chain(self.fronts.get(leader)).for_each(|relay| relay.valve.hold());
     }
 
     fn replicate(&mut self, to: usize) {
         let Some(relay) = self.relays.get(&to) else { return };
-        relay.open();
+        relay.valve.open();
         until(|| {
             let there = self.position(to, "slave_repl_offset");
             let here = self.position(0, "master_repl_offset");
@@ -231,16 +235,12 @@ impl Servers for Redis {
                 && there.is_some()
                 && there >= here
         });
-        relay.hold();
+        relay.valve.hold();
     }
 
     fn kill(&mut self, id: usize) {
         self.machine.kill(id);
-        self.fronts.get(id).into_iter().for_each(Relay::end);
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id, 0)
+        self.fronts.get(id).into_iter().for_each(|relay| relay.valve.end());
     }
 
     fn watch(&mut self) -> Result<(), Failure> {
@@ -269,7 +269,7 @@ impl Servers for Redis {
         let Some(sentinels) = &self.sentinels else { return Ok(()) };
         let port = self.fronts[self.promoted(sentinels)?].port;
         self.kill(id);
-        self.run(id, SLOW)?;
+        self.launch(id, SLOW)?;
         self.await_copy(id, port)
     }
 
@@ -302,7 +302,7 @@ impl Servers for Redis {
 
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
         if !self.machine.is_running(id) {
-            self.run(id, 0)?;
+            self.run(id)?;
         }
         match self.fronts.get(leader) {
             Some(front) => self.await_copy(id, front.port),

@@ -71,7 +71,8 @@ pub(super) struct Relay {
     /// The port that a follower connects to.
     pub(super) port: u16,
     address: Ipv4Addr,
-    valve: Arc<Valve>,
+    /// The gate that all its connections pass.
+    pub(super) valve: Arc<Valve>,
 }
 
 impl Relay {
@@ -103,21 +104,6 @@ impl Relay {
             }
         });
         Ok(relay)
-    }
-
-    /// Lets everything pass.
-    pub(super) fn open(&self) {
-        self.valve.open();
-    }
-
-    /// Holds everything back.
-    pub(super) fn hold(&self) {
-        self.valve.hold();
-    }
-
-    /// Ends connections that are held back, and loses what was on its way.
-    pub(super) fn end(&self) {
-        self.valve.end();
     }
 }
 
@@ -164,9 +150,9 @@ mod tests {
         let relay = Relay::to(server.local_addr()?.port())?;
         let mut follower = TcpStream::connect((Ipv4Addr::LOCALHOST, relay.port))?;
         let (mut leader, _) = server.accept()?;
-        relay.hold();
+        relay.valve.hold();
         leader.write_all(b"held back")?;
-        relay.end();
+        relay.valve.end();
         assert_eq!(follower.read(&mut [0; 16])?, 0);
         Ok(())
     }

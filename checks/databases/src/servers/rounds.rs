@@ -32,7 +32,8 @@ pub(super) fn survive(
     rounds: usize,
     out: &mut dyn Write,
 ) -> Result<Outcome, Failure> {
-    let mut run = Experiment::new(Stage::new(servers, names), names.len());
+    let stage = Stage::new(servers, names);
+    let mut run = Experiment { stage, leader: 0, written: 0, acknowledged: 0, unanswered: 0 };
     for round in 1..=rounds {
         let restarts = restart && !round.is_multiple_of(2);
         let followers: Vec<_> = (0..names.len()).filter(|id| *id != run.leader).collect();
@@ -67,8 +68,6 @@ pub(super) fn survive(
 /// The servers, and what clients know.
 struct Experiment<'a> {
     stage: Stage<'a>,
-    /// How many servers there are.
-    servers: usize,
     leader: usize,
     /// The last value that a client has sent. Each write has a client and a value of its own.
     written: u64,
@@ -77,11 +76,7 @@ struct Experiment<'a> {
     unanswered: usize,
 }
 
-impl<'a> Experiment<'a> {
-    fn new(stage: Stage<'a>, servers: usize) -> Self {
-        Self { stage, servers, leader: 0, written: 0, acknowledged: 0, unanswered: 0 }
-    }
-
+impl Experiment<'_> {
     /// Some writes at the leader, the last of which followers may lack.
     fn write_some(&mut self, round: usize) -> Result<(), Failure> {
         for write in 0..=round % 4 {
@@ -131,7 +126,7 @@ impl<'a> Experiment<'a> {
         } else {
             self.stage.servers.kill(self.leader);
         }
-        let next = self.stage.servers.elected((self.leader + 1) % self.servers)?;
+        let next = self.stage.servers.elected((self.leader + 1) % self.stage.names.len())?;
         self.stage.servers.promote(next)?;
         Ok(next)
     }

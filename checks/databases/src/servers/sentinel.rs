@@ -5,7 +5,7 @@ use std::process::{Command, Output};
 
 use crate::products::{Part, Recipe};
 
-use super::machine::{Machine, free_port, until};
+use super::machine::{Machine, free_port, wait_for};
 use holdfast_scenarios::error::Failure;
 
 /// The ids of the Sentinels, which are above the servers' ids.
@@ -48,10 +48,9 @@ impl Sentinels {
             all.ports.push(port);
         }
         let counts = format!("slaves={replicas},sentinels={}", IDS.len());
-        if until(|| all.answers(machine, "INFO sentinel").all(|said| said.contains(&counts))) {
-            return Ok(all);
-        }
-        Err(Failure::Usage("the Sentinels do not find each other and all replicas".to_owned()))
+        let is_found = || all.answers(machine, "INFO sentinel").all(|said| said.contains(&counts));
+        wait_for("the Sentinels do not find each other and all replicas", is_found)?;
+        Ok(all)
     }
 
     /// The port of the primary, if all Sentinels name the same.

@@ -11,10 +11,11 @@ use crate::products::Outcome;
 use holdfast_contract::vocabulary::{ClientId, Key, Operation};
 use serde_json::json;
 
+use super::Servers;
 use super::actions::ServerAction;
 use super::machine::until;
-use super::{Servers, text};
 use holdfast_scenarios::error::Failure;
+use holdfast_text::capitalised;
 
 /// How long a client waits for a server that may have no answer.
 const A_MOMENT: Duration = Duration::from_secs(4);
@@ -22,7 +23,7 @@ const A_MOMENT: Duration = Duration::from_secs(4);
 /// Servers with clients, and what the clients saw.
 pub(super) struct Stage<'a> {
     pub(super) servers: &'a mut dyn Servers,
-    names: Vec<String>,
+    pub(super) names: Vec<String>,
     /// The server that plays each replica of the trace.
     cast: Vec<usize>,
     /// The clients that wait for an answer.
@@ -141,8 +142,7 @@ impl<'a> Stage<'a> {
 
     fn tell(&mut self, what: &str, out: &mut dyn Write) -> Result<(), Failure> {
         self.step += 1;
-        let (first, rest) = what.split_at(what.chars().next().map_or(0, char::len_utf8));
-        writeln!(out, "{:3}. {}{rest}", self.step, first.to_uppercase())?;
+        writeln!(out, "{:3}. {}", self.step, capitalised(what))?;
         Ok(out.flush()?)
     }
 
@@ -301,9 +301,9 @@ fn line(
     let (function, key, value) = match operation {
         Operation::Read { key } => {
             let read = answer.filter(|answer| !answer.is_empty() && kind == "ok");
-            ("read", super::key(key), read.map_or(serde_json::Value::Null, |read| json!(read)))
+            ("read", key.to_string(), read.map_or(serde_json::Value::Null, |read| json!(read)))
         }
-        Operation::Write { key, value } => ("write", super::key(key), json!(text(value))),
+        Operation::Write { key, value } => ("write", key.to_string(), json!(value.to_string())),
         _ => ("other", String::new(), serde_json::Value::Null),
     };
     json!({"process": client.0, "type": kind, "f": function, "key": key, "value": value})

@@ -7,7 +7,6 @@ use std::process::Command;
 use holdfast_contract::vocabulary::Operation;
 
 use super::machine::{Machine, all_installed};
-use super::{key, text};
 use holdfast_scenarios::error::Failure;
 
 /// The differences between MySQL and MariaDB.
@@ -105,11 +104,11 @@ impl Variant {
 /// The SQL statement for an operation.
 pub(super) fn statement(operation: &Operation) -> Option<String> {
     match operation {
-        Operation::Read { key: wanted } => {
-            Some(format!("SELECT value FROM test.store WHERE name = '{}';", key(wanted)))
+        Operation::Read { key } => {
+            Some(format!("SELECT value FROM test.store WHERE name = '{key}';"))
         }
-        Operation::Write { key: wanted, value } => {
-            Some(format!("REPLACE INTO test.store VALUES ('{}', {});", key(wanted), text(value)))
+        Operation::Write { key, value } => {
+            Some(format!("REPLACE INTO test.store VALUES ('{key}', {value});"))
         }
         _ => None,
     }

@@ -10,9 +10,9 @@ use std::time::Duration;
 use crate::products::Chosen;
 use holdfast_contract::vocabulary::Operation;
 
+use super::Servers;
 use super::machine::{Machine, free_port, installed, until, until_first_leads};
 use super::network::Network;
-use super::{Servers, key, text};
 use holdfast_scenarios::error::Failure;
 
 const MISSING: &str = "no ZooKeeper server is installed here: apt-get install zookeeper, or see https://zookeeper.apache.org";
@@ -63,8 +63,7 @@ impl ZooKeeper {
         let free = || (0..servers).map(|_| free_port()).collect::<Result<Vec<_>, _>>();
         let (ports, peers) = (free()?, [free()?, free()?]);
         let network = |ports: &Vec<u16>| Network::among(ports, &machine.folder);
-        let networks = network(&peers[0]).and_then(|one| Ok([one, network(&peers[1])?]));
-        let networks = networks.map_err(Failure::while_doing("starting relays"))?;
+        let networks = [network(&peers[0])?, network(&peers[1])?];
         let settings = chosen.lines();
         let mut all = Self { machine, server, client, ports, peers, networks, settings };
         for id in 0..servers {
@@ -85,7 +84,7 @@ impl ZooKeeper {
             Ok(leader == 0)
         })?;
         for id in 0..servers {
-            all.answers(id)?;
+            all.await_ready(id)?;
         }
         all.query(0, "create /x")?;
         all.query(0, "create /end end")?;
@@ -122,6 +121,31 @@ impl ZooKeeper {
         self.ports.len() - id
     }
 
+    /// The reply to a four-letter admin command. It is empty if the server is down.
+    fn said(&self, id: usize, command: &str) -> String {
+        let mut said = String::new();
+        let asked = TcpStream::connect((Ipv4Addr::LOCALHOST, self.ports[id])).and_then(|mut to| {
+            to.set_read_timeout(Some(Duration::from_secs(5)))?;
+            to.write_all(command.as_bytes())?;
+            to.read_to_string(&mut said)
+        });
+        asked.map_or_else(|_| String::new(), |_| said)
+    }
+
+    fn query(&self, id: usize, statement: &str) -> Result<String, Failure> {
+        self.machine.run(Command::new("sh").args(["-c", &self.shell(id), statement]))
+    }
+}
+
+impl Servers for ZooKeeper {
+    fn machine(&mut self) -> &mut Machine {
+        &mut self.machine
+    }
+
+    fn networks(&self) -> &[Network] {
+        &self.networks
+    }
+
     /// Starts the process of a server.
     fn run(&mut self, id: usize) -> Result<(), Failure> {
         let folder = self.machine.server_folder(id)?;
@@ -150,32 +174,12 @@ impl ZooKeeper {
         self.machine.start(id, &mut server)
     }
 
-    /// The reply to a four-letter admin command. It is empty if the server is down.
-    fn said(&self, id: usize, command: &str) -> String {
-        let mut said = String::new();
-        let asked = TcpStream::connect((Ipv4Addr::LOCALHOST, self.ports[id])).and_then(|mut to| {
-            to.set_read_timeout(Some(Duration::from_secs(5)))?;
-            to.write_all(command.as_bytes())?;
-            to.read_to_string(&mut said)
-        });
-        asked.map_or_else(|_| String::new(), |_| said)
-    }
-
     /// Waits until a server serves clients.
-    fn answers(&mut self, id: usize) -> Result<(), Failure> {
-        if until(|| self.said(id, "srvr").contains("Mode: ")) {
-            return Ok(());
-        }
-        let last = self.machine.last_words(id);
-        Err(Failure::Usage(format!("ZooKeeper: server {id} does not answer: {last}")))
+    fn await_ready(&mut self, id: usize) -> Result<(), Failure> {
+        let is_ready = until(|| self.said(id, "srvr").contains("Mode: "));
+        self.machine.require(id, is_ready, &format!("ZooKeeper: server {id} does not answer"))
     }
 
-    fn query(&self, id: usize, statement: &str) -> Result<String, Failure> {
-        self.machine.run(Command::new("sh").args(["-c", &self.shell(id), statement]))
-    }
-}
-
-impl Servers for ZooKeeper {
     fn version(&self) -> String {
         let said = self.said(0, "srvr");
         let version = said.split("version: ").nth(1).unwrap_or_default();
@@ -189,10 +193,8 @@ impl Servers for ZooKeeper {
 
     fn statement(&self, operation: &Operation) -> Option<String> {
         match operation {
-            Operation::Read { key: wanted } => Some(format!("get /{}", key(wanted))),
-            Operation::Write { key: wanted, value } => {
-                Some(format!("set /{} {}", key(wanted), text(value)))
-            }
+            Operation::Read { key } => Some(format!("get /{key}")),
+            Operation::Write { key, value } => Some(format!("set /{key} {value}")),
             _ => None,
         }
     }
@@ -236,21 +238,12 @@ impl Servers for ZooKeeper {
         }
     }
 
-    fn elects(&self) -> bool {
-        true
-    }
-
     fn kill(&mut self, id: usize) {
         self.machine.kill(self.session(id));
         self.machine.kill(id);
         for network in &self.networks {
             network.end(id);
         }
-    }
-
-    fn start_again(&mut self, id: usize) -> Result<(), Failure> {
-        self.run(id)?;
-        self.answers(id)
     }
 
     fn elected(&mut self, _: usize) -> Result<usize, Failure> {
@@ -277,7 +270,7 @@ impl Servers for ZooKeeper {
         if !self.machine.is_running(id) {
             self.run(id)?;
         }
-        self.answers(id)
+        self.await_ready(id)
     }
 
     fn value(&self, _: &str) -> Option<String> {

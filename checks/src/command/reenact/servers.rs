@@ -19,7 +19,7 @@ impl Reenact {
         out: &mut dyn Write,
     ) -> Result<Option<Status>, Failure> {
         let resources = self.limits.of_a_question();
-        let search = Search::new(families, &resources).within(self.limits.time);
+        let search = Search { families, resources: &resources, time: self.limits.time };
         if self.scenario == observe::NAME {
             return observe::execute(self.rounds, &search, out).map(Some);
         }
