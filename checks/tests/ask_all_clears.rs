@@ -30,7 +30,7 @@ const USUALLY_JUDGED: usize = 12;
 /// The number of scenarios with a violation that are asked about, unless all are.
 const USUALLY_VIOLATING: usize = 40;
 
-const RESOURCES: Resources = Resources {
+pub(crate) const RESOURCES: Resources = Resources {
     threads: 1,
     memory: 2 << 30,
     whole: false,

@@ -4,13 +4,12 @@ use std::time::Duration;
 
 use clap::Command;
 use holdfast_check::catalog::{Configuration, Family, families, family};
-use holdfast_check::explore::Resources;
-use holdfast_check::explore::Storage;
 use holdfast_check::flags::{of_family, parsed};
 use holdfast_databases::products::answers::{self, Known};
 use holdfast_databases::products::{Chosen, PRODUCTS, Product, Translation, find};
 use holdfast_scenarios::decision::Decision;
 
+use crate::ask_all_clears::RESOURCES;
 use crate::support::binary::check;
 use crate::support::sample::several;
 
@@ -28,21 +27,13 @@ fn chosen(product: &'static Product, said: &[(&str, &str)]) -> Chosen<'static> {
     Chosen::new(product, read)
 }
 
-const RESOURCES: Resources = Resources {
-    threads: 1,
-    memory: 2 << 30,
-    whole: false,
-    fail_fast: false,
-    storage: Storage::PLAIN,
-};
-
 /// Enough for every question, even on a busy machine.
 const TIME: Duration = Duration::from_mins(10);
 
 /// The family of a known configuration, and that configuration.
 fn translated<'a>(families: &'a [Family], known: &Known) -> (&'a Family, Configuration) {
     let product = find(known.product).expect(known.product);
-    let translation = (product.translate)(&chosen(product, known.settings)).expect(known.product);
+    let translation = (product.translate)(&chosen(product, &known.settings)).expect(known.product);
     let more = known.faults.split_whitespace().map(str::to_owned);
     let family = family(families, translation.family).expect(translation.family);
     let words = Vec::from_iter(translation.words().into_iter().chain(more));
@@ -55,7 +46,7 @@ fn what_is_known_of_a_product_is_decided_so() {
     let families = families();
     let mut wrong = Vec::new();
     for known in several(answers::all(), USUALLY_ASKED) {
-        let (family, configuration) = translated(&families, known);
+        let (family, configuration) = translated(&families, &known);
         let mut decision =
             Decision::about(family, &configuration, &[known.property]).expect(known.product);
         decision.run(TIME, &RESOURCES);
@@ -66,6 +57,11 @@ fn what_is_known_of_a_product_is_decided_so() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn every_known_answer_is_about_a_known_product() {
+    answers::all().for_each(|known| assert!(find(known.product).is_some(), "{known:?}"));
 }
 
 #[test]

@@ -22,8 +22,8 @@ pub fn scenarios_like<'a>(
 /// configuration that is known of it.
 fn alike(families: &[Family], product: &'static Product) -> Vec<(&'static str, Vec<Setting>)> {
     let known = answers::all().filter(|known| known.product == product.name);
-    let chosen = known.map(|known| known.settings).chain([&[][..], product.safest]);
-    let protocol = |said: &[(&str, &str)]| {
+    let chosen = known.map(|known| known.settings).chain([Vec::new(), product.safest.to_vec()]);
+    let protocol = |said: Vec<(&str, &str)>| {
         let read = said.iter().filter_map(|(name, value)| {
             let setting = product.setting(name)?;
             Some((setting.name.to_owned(), (setting.read)(setting, value).ok()?))
