@@ -39,7 +39,9 @@ const RELEASES: &[(&str, &str, &str)] = &[
 
 impl Chosen<'_> {
     /// The covered releases of the product, or of the relative that the release names: `valkey-8`.
-    fn releases(&self) -> Option<(&'static str, &'static str)> {
+    /// They are the oldest and the newest. A hosted service has none.
+    #[must_use]
+    pub fn covered_releases(&self) -> Option<(&'static str, &'static str)> {
         let relative = self.release.rsplit_once('-').map(|(name, _)| name);
         let of =
             |name: &str| RELEASES.iter().find(|(known, ..)| crate::products::is_same(known, name));
@@ -59,19 +61,13 @@ impl Chosen<'_> {
     pub fn release(&self) -> String {
         let defaults = self.product.settings.iter().filter_map(|setting| setting.older);
         let since = defaults.map(|(since, _)| since).max_by_key(|since| numbers(since));
-        match self.releases() {
+        match self.covered_releases() {
             _ if !self.release.is_empty() => format!("release {}", self.release),
             Some((from, to)) => {
                 format!("releases {} to {}.x", since.unwrap_or(from), numbers(to)[0])
             }
             None => "the current service".to_owned(),
         }
-    }
-
-    /// The oldest and the newest release that the translation covers. A hosted service has none.
-    #[must_use]
-    pub fn covered_releases(&self) -> Option<(&'static str, &'static str)> {
-        self.releases()
     }
 
     /// The role that promotes a follower. `None` where replicas elect their leader, or have none.
@@ -116,7 +112,7 @@ impl Chosen<'_> {
     #[must_use]
     pub fn doubts(&self) -> Vec<String> {
         let own = numbers(&self.release);
-        let uncovered = self.releases().filter(|(from, to)| {
+        let uncovered = self.covered_releases().filter(|(from, to)| {
             let is_newer = own.first().is_none_or(|major| Some(major) > numbers(to).first());
             !self.release.is_empty() && (self.is_before(from) || is_newer)
         });

@@ -14,6 +14,11 @@ fn majorities(chosen: &Chosen<'_>, name: &str, read: &str) -> Translation {
     Translation::to("single-leader").with(chosen, name, &means)
 }
 
+/// Adds whether members sync before they answer, which the setting `name` decides.
+fn syncing(log: Translation, chosen: &Chosen<'_>, name: &str, is_synced: bool) -> Translation {
+    log.with(chosen, name, &[("persistence", persistence(is_synced))])
+}
+
 pub(crate) const ETCD: Product = Product {
     name: "etcd",
     aliases: &[],
@@ -59,11 +64,7 @@ pub(crate) const ETCD: Product = Product {
     translate: |chosen| {
         let read = if chosen.get("consistency") == "l" { "read-index" } else { "follower" };
         let is_synced = !chosen.is_on("unsafe-no-fsync");
-        Ok(majorities(chosen, "consistency", read).with(
-            chosen,
-            "unsafe-no-fsync",
-            &[("persistence", persistence(is_synced))],
-        ))
+        Ok(syncing(majorities(chosen, "consistency", read), chosen, "unsafe-no-fsync", is_synced))
     },
 };
 
@@ -128,11 +129,7 @@ pub(crate) const ZOOKEEPER: Product = Product {
     stronger: |chosen| vec![chosen.change("force-sync", "yes", "each write waits for the disks")],
     translate: |chosen| {
         let is_synced = chosen.is_on("force-sync");
-        Ok(majorities(chosen, "sessions-move", "token").with(
-            chosen,
-            "force-sync",
-            &[("persistence", persistence(is_synced))],
-        ))
+        Ok(syncing(majorities(chosen, "sessions-move", "token"), chosen, "force-sync", is_synced))
     },
     ..ETCD
 };
@@ -180,11 +177,7 @@ pub(crate) const JETSTREAM: Product = Product {
         let is_synced = chosen.get("sync-interval") == "always" && chosen.get("storage") == "file";
         // A leader answers a reader without asking the others.
         let read = if chosen.is_on("allow-direct") { "follower" } else { "leader" };
-        Ok(majorities(chosen, "allow-direct", read).with(
-            chosen,
-            "sync-interval",
-            &[("persistence", persistence(is_synced))],
-        ))
+        Ok(syncing(majorities(chosen, "allow-direct", read), chosen, "sync-interval", is_synced))
     },
     ..ETCD
 };
@@ -325,11 +318,7 @@ pub(crate) const TIKV: Product = Product {
     translate: |chosen| {
         let read = if chosen.get("replica-read") == "stale" { "follower" } else { "read-index" };
         let is_synced = chosen.is_on("sync-log");
-        Ok(majorities(chosen, "replica-read", read).with(
-            chosen,
-            "sync-log",
-            &[("persistence", persistence(is_synced))],
-        ))
+        Ok(syncing(majorities(chosen, "replica-read", read), chosen, "sync-log", is_synced))
     },
     ..ETCD
 };

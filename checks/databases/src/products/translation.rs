@@ -35,15 +35,10 @@ impl<'a> Chosen<'a> {
     }
 
     /// A copy in which the values in `said` override the current ones.
-    pub(crate) fn and(&self, said: impl IntoIterator<Item = (String, String)>) -> Self {
-        let mut changed = self.clone();
-        changed.said.extend(said);
-        changed
-    }
-
-    /// A copy in which the values in `said` override the current ones.
     pub(crate) fn set<'v>(&self, said: impl IntoIterator<Item = (&'v str, &'v str)>) -> Self {
-        self.and(said.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned())))
+        let mut changed = self.clone();
+        changed.said.extend(said.into_iter().map(|(name, value)| (name.into(), value.into())));
+        changed
     }
 
     /// The setting `name`.

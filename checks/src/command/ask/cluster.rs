@@ -32,7 +32,7 @@ pub(crate) fn spelt_out(mut words: Vec<OsString>) -> Result<Vec<OsString>, Failu
     let (family, mut settings) = if is_design {
         design(&families(), &file.to_string_lossy())?
     } else {
-        settings_with(&families(), Path::new(&file), &given)?
+        settings_of(&families(), Path::new(&file), &given)?
     };
     settings.retain(|(name, _)| given.iter().all(|(other, _)| other != name));
     let flags = settings.into_iter().flat_map(|(name, value)| [format!("--{name}"), value]);
@@ -71,16 +71,9 @@ fn flags(words: &[OsString]) -> Vec<(&str, &str)> {
 /// Settings by name with their values.
 pub(in crate::command) type Settings = Vec<(String, String)>;
 
-/// The family of the cluster file at `path`, and its settings.
-#[cfg(feature = "judge")]
+/// The family of the cluster file at `path`, and its settings. The flags in `instead` take the
+/// place of the file's.
 pub(in crate::command) fn settings_of(
-    families: &[Family],
-    path: &Path,
-) -> Result<(&'static str, Settings), Failure> {
-    settings_with(families, path, &[])
-}
-
-fn settings_with(
     families: &[Family],
     path: &Path,
     instead: &[(&str, &str)],

@@ -88,7 +88,7 @@ fn save(
     // A write and a read often are enough.
     let clients = [clients(evidence.operations.len().saturating_sub(2))?, clients(0)?];
     let families = families();
-    let (policies, faults) = (settings_of(&families, &run.cluster)?, run.faults()?);
+    let (policies, faults) = (settings_of(&families, &run.cluster, &[])?, run.faults()?);
     interrupt::listen();
     let broken = Broken { families: &families, policies, faults, guarantee, clients };
     let resources = Limits::default().of_a_question();
