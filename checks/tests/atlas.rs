@@ -1,7 +1,6 @@
 //! Tests of the atlas: recorded results equal new ones, and agree with known facts.
 
 use std::mem::{Discriminant, discriminant};
-use std::path::Path;
 use std::sync::LazyLock;
 use std::time::Duration;
 
@@ -10,6 +9,8 @@ use holdfast_check::atlas::multi_leader::{self, Chart, Mark, Marks, Row, charts}
 use holdfast_check::catalog::families;
 use holdfast_check::explore::Resources;
 use holdfast_check::explore::Storage;
+
+use crate::support::files::root;
 
 const RESOURCES: Resources = Resources {
     threads: 2,
@@ -43,10 +44,9 @@ fn marked(rows: Vec<Row>) -> Vec<(Row, Marks)> {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn recorded_leaderless_cells_equal_explored_ones() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let atlas = Atlas::read(&root).expect("the record can be read");
+    let atlas = Atlas::read(root()).expect("the record can be read");
     for (cell, grade) in GRADES.iter() {
-        assert_eq!(atlas.letters(cell), Some(grade.letters()), "{cell:?}");
+        assert_eq!(atlas.0[&cell.name()], grade.letters(), "{cell:?}");
     }
 }
 
@@ -94,7 +94,8 @@ fn a_truncated_search_is_shown_as_undecided() {
     let cell = Cell::all(1).next().expect("there are cells");
     let mut atlas = Atlas::default();
     assert!(!grid(&atlas).contains("n = 1"), "nothing is known of it");
-    atlas.note(&cell, Grade { reads: Reads::Undecided, stored: None });
+    let grade = Grade { reads: Reads::Undecided, stored: None };
+    atlas.0.insert(cell.name(), grade.letters().to_owned());
     let shown = grid(&atlas);
     assert!(shown.contains("nobody            ??"), "{shown}");
     assert!(shown.contains("check ask leaderless --n 1 --w W --r R"), "{shown}");
@@ -109,23 +110,21 @@ fn lines(title: &str) -> Vec<Row> {
 
 #[test]
 fn the_record_has_exactly_the_lines_of_all_charts() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let atlas = multi_leader::Atlas::read(&root).expect("the record can be read");
+    let atlas = multi_leader::Atlas::read(root()).expect("the record can be read");
     let mut asked: Vec<_> =
         charts().iter().flat_map(Chart::all_rows).map(|row| row.name()).collect();
     asked.sort();
-    assert_eq!(asked, atlas.names().collect::<Vec<_>>());
+    assert_eq!(asked, Vec::from_iter(atlas.0.into_keys()));
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn recorded_multi_leader_lines_equal_explored_ones() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let atlas = multi_leader::Atlas::read(&root).expect("the record can be read");
+    let atlas = multi_leader::Atlas::read(root()).expect("the record can be read");
     let others = ["registers of three replicas that all write", "locks"];
     let others = marked(others.into_iter().flat_map(lines).collect());
     for (row, marks) in REGISTERS.iter().chain(&others) {
-        let recorded = atlas.marks(row).expect("every line is recorded");
+        let recorded = atlas.0.get(&row.name()).expect("every line is recorded");
         assert_eq!(verdicts(recorded), verdicts(marks), "{}", row.name());
     }
 }
@@ -145,10 +144,9 @@ fn a_stock_that_each_replica_checks_alone_is_overdrawn() {
         matches!(row.values[..], ["additions", "checked" | "escrow", "events", "causal"])
     });
     assert_eq!(rows.len(), 2);
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let atlas = multi_leader::Atlas::read(&root).expect("the record can be read");
+    let atlas = multi_leader::Atlas::read(root()).expect("the record can be read");
     for (row, marks) in marked(rows) {
-        for Marks(marks) in [&marks, atlas.marks(&row).expect("every line is recorded")] {
+        for Marks(marks) in [&marks, atlas.0.get(&row.name()).expect("every line is recorded")] {
             let mark = marks["stock-is-never-overdrawn"];
             match row.values[1] {
                 "escrow" => assert_eq!(mark, Mark::Holds),

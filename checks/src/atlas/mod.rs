@@ -13,6 +13,7 @@
 
 pub mod leaderless;
 pub mod multi_leader;
+pub mod record;
 
 use std::time::Duration;
 
@@ -29,7 +30,8 @@ use holdfast_scenarios::decision::{Decision, properties};
 const ASSUMED: [&str; 3] = ["--crashes", "--unclean-crashes", "--ticks"];
 
 /// The `flags` of one fault, and those that rule out the others.
-fn only<'a>(flags: &[&'a str]) -> Vec<&'a str> {
+fn only(flags: &str) -> Vec<&str> {
+    let flags = Vec::from_iter(flags.split_whitespace());
     let others = ASSUMED.into_iter().filter(|flag| !flags.contains(flag));
     flags.iter().copied().chain(others.flat_map(|flag| [flag, "0"])).collect()
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
@@ -10,6 +10,7 @@ use clap::Args;
 use super::Limits;
 use crate::atlas::leaderless::{self, Cell, LARGEST};
 use crate::atlas::multi_leader::{self, Chart, Mark, Row, charts};
+use crate::atlas::record::{self, Recorded};
 use crate::catalog::families;
 use crate::command::document::{Mapped, nearest_root, record_atlases};
 use crate::error::Failure;
@@ -78,16 +79,10 @@ impl Atlas {
         interrupt::listen();
         let resources = self.limits.resources(std::iter::empty(), false);
         let grades = leaderless::survey(&families(), &cells, self.time(), resources)?;
-        let noted = |mut atlas: leaderless::Atlas| {
-            cells.iter().zip(&grades).for_each(|(cell, grade)| atlas.note(cell, *grade));
-            atlas
-        };
-        write!(out, "{}", leaderless::grid(&noted(leaderless::Atlas::default())))?;
-        if self.write {
-            let root = self.root.map_or_else(nearest_root, Ok)?;
-            noted(leaderless::Atlas::read(&root)?).write(&root)?;
-            rewrite(&root, out)?;
-        }
+        let letters = grades.iter().map(|grade| grade.letters().to_owned());
+        let atlas = record::Atlas(cells.iter().map(Cell::name).zip(letters).collect());
+        write!(out, "{}", leaderless::grid(&atlas))?;
+        self.record(atlas, true, out)?;
         Ok(grades.iter().any(|grade| grade.letters().contains('?')))
     }
 
@@ -104,21 +99,10 @@ impl Atlas {
         interrupt::listen();
         let resources = self.limits.resources(std::iter::empty(), false);
         let found = multi_leader::survey(&families, &rows, self.time(), resources)?;
-        let noted = |mut atlas: multi_leader::Atlas| {
-            rows.iter().zip(&found).for_each(|(row, marks)| atlas.note(row, marks.clone()));
-            atlas
-        };
-        let mut atlas = noted(multi_leader::Atlas::default());
+        let atlas = record::Atlas(rows.iter().map(Row::name).zip(found.clone()).collect());
         write!(out, "{}", multi_leader::grid(&families, &atlas))?;
-        if self.write {
-            let root = self.root.map_or_else(nearest_root, Ok)?;
-            if self.fault.is_some() {
-                atlas = noted(multi_leader::Atlas::read(&root)?);
-            }
-            // Also drops recorded lines whose questions no longer exist.
-            atlas.write(&root)?;
-            rewrite(&root, out)?;
-        }
+        // A run with all faults also drops recorded lines whose questions no longer exist.
+        self.record(atlas, self.fault.is_some(), out)?;
         Ok(found.iter().any(|marks| marks.0.values().any(|mark| *mark == Mark::Undecided)))
     }
 
@@ -139,14 +123,24 @@ impl Atlas {
         Ok(all)
     }
 
+    /// With `--write`, records `atlas` and updates the manual.
+    fn record(
+        &self,
+        atlas: record::Atlas<impl Recorded>,
+        keeps_others: bool,
+        out: &mut dyn Write,
+    ) -> Result<(), Failure> {
+        if self.write {
+            let root = self.root.clone().map_or_else(nearest_root, Ok)?;
+            atlas.write(&root, keeps_others)?;
+            for file in record_atlases(&root)? {
+                writeln!(out, "{}: rewritten", file.display())?;
+            }
+        }
+        Ok(())
+    }
+
     fn time(&self) -> Duration {
         self.limits.time.unwrap_or(USUAL_TIME)
     }
-}
-
-fn rewrite(root: &Path, out: &mut dyn Write) -> Result<(), Failure> {
-    for file in record_atlases(root)? {
-        writeln!(out, "{}: rewritten", file.display())?;
-    }
-    Ok(())
 }

@@ -22,7 +22,8 @@ two clients write, or one where only one may.
 pub fn grid(atlas: &Atlas) -> String {
     let mut text = LEGEND.to_owned();
     for n in 1..=LARGEST {
-        let cells: Vec<_> = Cell::all(n).filter(|cell| atlas.letters(cell).is_some()).collect();
+        let cells: Vec<_> =
+            Cell::all(n).filter(|cell| atlas.0.contains_key(&cell.name())).collect();
         let blocks =
             cells.chunk_by(|one, other| (one.versions, one.fault) == (other.versions, other.fault));
         text.extend(blocks.map(|block| told(atlas, block)));
@@ -44,7 +45,7 @@ fn told(atlas: &Atlas, block: &[Cell]) -> String {
     text += &line("write-back", &columns);
     for cells in block.chunk_by(|one, other| one.write_back == other.write_back) {
         let groups = cells.chunk_by(|one, other| one.r == other.r).map(|group| {
-            let letters = group.iter().filter_map(|cell| atlas.letters(cell));
+            let letters = group.iter().filter_map(|cell| atlas.0.get(&cell.name()));
             letters.map(|letters| format!("{letters:4}")).collect::<String>()
         });
         text += &line(cells[0].write_back, &groups.collect::<Vec<_>>().join("  "));

@@ -7,17 +7,23 @@
 
 mod grade;
 mod grid;
-mod record;
 mod survey;
 
 use holdfast_contract::protocol::Choices;
 use holdfast_models::leaderless::WriteBack;
 
 use super::only;
+use super::record::{self, Recorded};
 pub use grade::{Grade, Reads};
 pub use grid::grid;
-pub use record::Atlas;
 pub use survey::survey;
+
+/// The letters of each cell's grade, by the flags of its question.
+pub type Atlas = record::Atlas<String>;
+
+impl Recorded for String {
+    const FILE: &str = "checks/recorded/atlas-leaderless.json";
+}
 
 /// The largest n.
 pub(crate) const LARGEST: u8 = 5;
@@ -103,7 +109,7 @@ impl Cell {
     fn flags(&self, w: &str, r: &str, write_back: &str, clients: &str) -> Vec<String> {
         let Self { n, versions, fault, .. } = *self;
         let fault = FAULTS.iter().find(|(name, _)| *name == fault).map_or("", |(_, flags)| flags);
-        let fault = only(&Vec::from_iter(fault.split_whitespace())).join(" ");
+        let fault = only(fault).join(" ");
         let flags = format!(
             "--n {n} --w {w} --r {r} --write-back {write_back} --versions {versions} --suspicions 0 {fault} {clients}"
         );
@@ -111,7 +117,8 @@ impl Cell {
     }
 
     /// The key of the cell in the record.
-    fn name(&self) -> String {
+    #[must_use]
+    pub fn name(&self) -> String {
         self.about_reads().join(" ")
     }
 }

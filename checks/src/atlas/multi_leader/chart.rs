@@ -13,7 +13,7 @@ pub struct Chart {
     /// The name of the family, as in `check ask`.
     pub family: &'static str,
     /// The flags that all lines share.
-    pub base: &'static [&'static str],
+    pub base: &'static str,
     /// The axes. Lines are their combinations.
     pub axes: Vec<Axis>,
     /// The faults, each of which gets a grid.
@@ -26,7 +26,7 @@ pub struct Fault {
     /// The name in grids and for `--fault`.
     pub name: &'static str,
     /// The flags of `check ask` that allow this fault.
-    pub flags: &'static [&'static str],
+    pub flags: &'static str,
 }
 
 /// One configuration of a chart with one fault.
@@ -68,9 +68,9 @@ impl Chart {
 
     fn row(&self, fault: &Fault, values: Vec<&'static str>) -> Row {
         let varied = self.varied().zip(&values).flat_map(|(flag, value)| words(flag, value));
-        let fixed = |words: &[&str]| words.iter().map(ToString::to_string).collect::<Vec<_>>();
-        let flags =
-            fixed(self.base).into_iter().chain(varied).chain(fixed(&only(fault.flags))).collect();
+        let base = self.base.split_whitespace().map(str::to_owned);
+        let of_fault = only(fault.flags).into_iter().map(str::to_owned);
+        let flags = base.chain(varied).chain(of_fault).collect();
         Row { family: self.family, fault: fault.name, values, flags }
     }
 }

@@ -6,15 +6,14 @@ use holdfast_models::multi_leader::{certification, convergent, home_region, lock
 
 use super::{Axis, Chart, Fault};
 
-const NOTHING: Fault = Fault { name: "nothing", flags: &[] };
-const CRASH: Fault = Fault { name: "a crash", flags: &["--crashes", "1"] };
-const LOST_DISK: Fault = Fault { name: "a lost disk", flags: &["--amnesias", "1"] };
-const UNSYNCED: Fault =
-    Fault { name: "a machine that crashes", flags: &["--unclean-crashes", "1"] };
+const NOTHING: Fault = Fault { name: "nothing", flags: "" };
+const CRASH: Fault = Fault { name: "a crash", flags: "--crashes 1" };
+const LOST_DISK: Fault = Fault { name: "a lost disk", flags: "--amnesias 1" };
+const UNSYNCED: Fault = Fault { name: "a machine that crashes", flags: "--unclean-crashes 1" };
 const CLOCK_AHEAD: Fault =
-    Fault { name: "a clock that is ahead", flags: &["--ticks", "1", "--clock-skew", "1"] };
-const TIME: Fault = Fault { name: "time that passes", flags: &["--ticks", "1"] };
-const SUSPICION: Fault = Fault { name: "somebody is suspected, rightly or not", flags: &[] };
+    Fault { name: "a clock that is ahead", flags: "--ticks 1 --clock-skew 1" };
+const TIME: Fault = Fault { name: "time that passes", flags: "--ticks 1" };
+const SUSPICION: Fault = Fault { name: "somebody is suspected, rightly or not", flags: "" };
 
 const CONVERGENT: &str = "multi-leader";
 const HOME_REGION: &str = "multi-leader-home-region";
@@ -22,11 +21,10 @@ const LOCKING: &str = "multi-leader-locking";
 const CERTIFICATION: &str = "multi-leader-certification";
 
 /// Two replicas, each with an update.
-const TWO: &[&str] = &["--replicas", "2", "--writers", "2", "--suspicions", "0"];
+const TWO: &str = "--replicas 2 --writers 2 --suspicions 0";
 
 /// Like [`TWO`], but only with registers, because other data types have their own conflict rules.
-const TWO_WITH_A_REGISTER: &[&str] =
-    &["--replicas", "2", "--data", "register", "--writers", "2", "--suspicions", "0"];
+const TWO_WITH_A_REGISTER: &str = "--replicas 2 --data register --writers 2 --suspicions 0";
 
 /// All charts, in the order of the output.
 #[must_use]
@@ -62,20 +60,7 @@ fn of_registers() -> Vec<Chart> {
         ),
         chart(
             "registers of three replicas that all write",
-            &[
-                "--replicas",
-                "3",
-                "--data",
-                "register",
-                "--writers",
-                "3",
-                "--readers",
-                "0",
-                "--network",
-                "at-most-once",
-                "--suspicions",
-                "0",
-            ],
+            "--replicas 3 --data register --writers 3 --readers 0 --network at-most-once --suspicions 0",
             vec![Axis::of("register", rules()), travel()],
             &[NOTHING],
         ),
@@ -97,7 +82,7 @@ fn of_other_data() -> [Chart; 2] {
     [
         chart(
             "counters",
-            &["--replicas", "2", "--data", "counter", "--writers", "2", "--suspicions", "0"],
+            "--replicas 2 --data counter --writers 2 --suspicions 0",
             vec![
                 Axis::every("counter", CounterRule::CHOICES),
                 Axis::every("limit", Limit::CHOICES),
@@ -106,7 +91,7 @@ fn of_other_data() -> [Chart; 2] {
         ),
         chart(
             "sets",
-            &["--replicas", "2", "--data", "set", "--writers", "3", "--suspicions", "0"],
+            "--replicas 2 --data set --writers 3 --suspicions 0",
             vec![Axis::pairs(["set", "collection"], &sets), travel()],
         ),
     ]
@@ -118,7 +103,7 @@ fn home_regions() -> Chart {
         title: "home regions",
         family: HOME_REGION,
         // With possible suspicions: otherwise no region takes over.
-        base: &["--replicas", "2", "--writers", "2"],
+        base: "--replicas 2 --writers 2",
         axes: vec![
             Axis::every("homing", Homing::CHOICES),
             Axis::every("disaster", Disaster::CHOICES),
@@ -136,16 +121,7 @@ fn locks() -> Chart {
     Chart {
         title: "locks",
         family: LOCKING,
-        base: &[
-            "--replicas",
-            "2",
-            "--writers",
-            "2",
-            "--network",
-            "at-most-once",
-            "--suspicions",
-            "0",
-        ],
+        base: "--replicas 2 --writers 2 --network at-most-once --suspicions 0",
         axes: vec![
             Axis::every("conflict", Conflict::CHOICES),
             Axis::every("read", ReadRule::CHOICES),
@@ -161,7 +137,7 @@ fn locks_in_the_end() -> Chart {
     Chart {
         title: "locks of one writer, in the end",
         family: LOCKING,
-        base: &["--replicas", "2", "--writers", "1", "--readers", "0", "--suspicions", "0"],
+        base: "--replicas 2 --writers 1 --readers 0 --suspicions 0",
         axes: vec![Axis::every("conflict", Conflict::CHOICES), Axis::perhaps("lock-life", "1")],
         faults: &[NOTHING, TIME],
     }

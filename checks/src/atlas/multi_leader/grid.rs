@@ -26,7 +26,7 @@ pub fn grid(families: &[Family], atlas: &Atlas) -> String {
     let mut text = LEGEND.to_owned();
     for chart in charts() {
         let rows: Vec<_> = chart.all_rows().collect();
-        let known: Vec<_> = rows.iter().filter_map(|row| atlas.marks(row)).collect();
+        let known: Vec<_> = rows.iter().filter_map(|row| atlas.0.get(&row.name())).collect();
         if !known.is_empty() {
             let (kept, broken) = promises(families, &chart, &known);
             text.push_str(&legend(&chart, &kept, &broken));
@@ -72,8 +72,8 @@ fn block(chart: &Chart, fault: &Fault, broken: &[String], atlas: &Atlas) -> Stri
     let first = chart.rows(&chart.faults[0]);
     let rows = chart.rows(fault);
     let known = rows.iter().zip(&first).filter_map(|(row, usual)| {
-        let marks = atlas.marks(row)?;
-        let is_usual = usual.fault != fault.name && atlas.marks(usual) == Some(marks);
+        let marks = atlas.0.get(&row.name())?;
+        let is_usual = usual.fault != fault.name && atlas.0.get(&usual.name()) == Some(marks);
         Some((row, marks, is_usual))
     });
     let (usual, changed): (Vec<_>, Vec<_>) = known.partition(|(_, _, is_usual)| *is_usual);
@@ -88,7 +88,7 @@ fn block(chart: &Chart, fault: &Fault, broken: &[String], atlas: &Atlas) -> Stri
         text.push_str(&table(&heads, &lines, broken));
     }
     let varied: Vec<_> = heads.iter().map(|it| format!("--{it} {}", it.to_uppercase())).collect();
-    let words = [chart.base, &[varied.join(" ").as_str()], &only(fault.flags)].concat().join(" ");
+    let words = [chart.base, &varied.join(" "), &only(fault.flags).join(" ")].join(" ");
     let _ = writeln!(text, "check ask {} {words} --all", chart.family);
     text
 }

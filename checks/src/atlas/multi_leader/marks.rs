@@ -7,12 +7,20 @@ use std::fmt;
 use holdfast_models::cluster::Verdict;
 use serde::{Deserialize, Serialize};
 
+use crate::atlas::record::{self, Recorded};
 use crate::verdict::Finding;
 use holdfast_scenarios::decision::Decision;
 
 /// The verdicts on a line's properties, by their names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marks(pub BTreeMap<String, Mark>);
+
+/// The verdicts of each line, by its command line.
+pub type Atlas = record::Atlas<Marks>;
+
+impl Recorded for Marks {
+    const FILE: &str = "checks/recorded/atlas-multi-leader.json";
+}
 
 /// The verdict on one property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -10,13 +10,11 @@ mod chart;
 mod charts;
 mod grid;
 mod marks;
-mod record;
 mod survey;
 
 pub use axis::Axis;
 pub use chart::{Chart, Fault, Row};
 pub use charts::charts;
 pub use grid::grid;
-pub use marks::{Mark, Marks};
-pub use record::Atlas;
+pub use marks::{Atlas, Mark, Marks};
 pub use survey::survey;
