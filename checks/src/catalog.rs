@@ -73,3 +73,13 @@ fn built_in() -> Vec<Family> {
         Family::of(&holdfast_sharded::definition::DEFINITION),
     ])
 }
+
+/// A scenario with a known counterexample, but with the claim that its properties hold.
+#[cfg(all(test, feature = "single-leader"))]
+pub(crate) fn overclaimed() -> AnyScenario {
+    let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
+    for (_, claim) in entry.claims.iter_mut().filter(|(it, _)| it.kind.is_safety()) {
+        *claim = holdfast_cluster::Verdict::Holds;
+    }
+    entry
+}

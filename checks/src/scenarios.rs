@@ -5,10 +5,9 @@ use std::sync::Arc;
 use crate::guided;
 
 use crate::catalog::{AnyScenario, Family, is_own};
-use crate::explore::{SearchOptions, Sought, Storage, Supervisor, Ticket};
+use crate::explore::{SearchOptions, Sought, Supervisor, Ticket};
 use crate::outcome::{Outcome, status};
 use crate::resources::Limits;
-use crate::run::deliveries::Deliveries;
 use crate::run::exploring::Exploring;
 pub use crate::run::exploring::explore;
 use crate::run::stages::{random, too_large};
@@ -20,15 +19,7 @@ pub fn check_own<'a>(family: &Family, entries: &[&'a AnyScenario]) -> (Vec<Outco
     let limits = Limits::default();
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), false);
     let tried = random::of_family(family, 0, None, resources.threads).unwrap_or_default();
-    let exploring = Exploring {
-        limits: &limits,
-        fail_fast: false,
-        reports_progressively: false,
-        is_guided: true,
-        ends_early: true,
-        storage: Storage::PLAIN,
-        deliveries: &Deliveries::default(),
-    };
+    let exploring = Exploring { is_guided: true, ends_early: true, ..Exploring::plain(&limits) };
     let explored = exploring.explore(entries, &mut ());
     let status = status(&explored).max(tried.status());
     ([explored, tried.failed].concat(), status)

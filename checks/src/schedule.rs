@@ -71,13 +71,10 @@ enum Event {
 pub trait Observer {
     /// Called many times a second while a job runs, and once after it has ended. It can stop the
     /// job through `ticket`.
-    fn running(&mut self, job: usize, ticket: &Ticket) {
-        let _ = (job, ticket);
-    }
+    fn running(&mut self, _job: usize, _: &Ticket) {}
 
     /// Called with the result of a job. Returns lines to print on standard error.
-    fn finished(&mut self, job: usize, judgement: &Judgement) -> Vec<String> {
-        let _ = (job, judgement);
+    fn finished(&mut self, _job: usize, _: &Judgement) -> Vec<String> {
         Vec::new()
     }
 }
@@ -87,20 +84,17 @@ impl Observer for () {}
 /// Callbacks with which the caller controls how jobs run. Jobs are identified by their index.
 pub trait Caller: Sync {
     /// Whether this result ends the run, if [`Resources::fail_fast`] is set.
-    fn is_failure(&self, job: usize, judgement: &Judgement) -> bool {
-        let _ = job;
+    fn is_failure(&self, _job: usize, judgement: &Judgement) -> bool {
         judgement.status() >= Status::Differs
     }
 
     /// The properties whose violation ends a job at once, if [`Resources::fail_fast`] is set.
-    fn decisive(&self, job: usize) -> Vec<usize> {
-        let _ = job;
+    fn decisive(&self, _job: usize) -> Vec<usize> {
         Vec::new()
     }
 
     /// The properties that the guided search tries to violate while a large job runs.
-    fn guided(&self, job: usize) -> Vec<usize> {
-        let _ = job;
+    fn guided(&self, _job: usize) -> Vec<usize> {
         Vec::new()
     }
 
@@ -110,8 +104,7 @@ pub trait Caller: Sync {
     }
 
     /// Where the messages and timers of a job are recorded, if anywhere.
-    fn traffic(&self, job: usize) -> Option<&Traffic> {
-        let _ = job;
+    fn traffic(&self, _job: usize) -> Option<&Traffic> {
         None
     }
 }
@@ -124,24 +117,16 @@ impl Caller for () {}
 /// progress and results. For both, `()` gives the defaults.
 pub fn run(
     jobs: &[&AnyScenario],
-    Schedule { resources, time, ends_early }: Schedule<'_>,
+    schedule: Schedule<'_>,
     caller: &dyn Caller,
     observer: &mut dyn Observer,
 ) -> Vec<Judgement> {
+    let resources = &schedule.resources;
     let supervisor = Supervisor::new(resources.memory).storing(resources.storage.clone());
     let (tell, hear) = channel();
     let begun = Instant::now();
     let threads = resources.threads.clamp(1, jobs.len().max(1));
-    let round = Round {
-        caller,
-        jobs,
-        resources,
-        time,
-        ends_early,
-        supervisor,
-        next: AtomicUsize::new(0),
-        begun,
-    };
+    let round = Round { caller, jobs, schedule, supervisor, next: AtomicUsize::new(0), begun };
     thread::scope(|scope| {
         for _ in 0..threads {
             let (tell, round) = (tell.clone(), &round);
@@ -161,9 +146,7 @@ pub fn run(
 struct Round<'a> {
     caller: &'a dyn Caller,
     jobs: &'a [&'a AnyScenario],
-    resources: Resources,
-    time: &'a (dyn Fn(&AnyScenario) -> Allowance + Sync),
-    ends_early: bool,
+    schedule: Schedule<'a>,
     supervisor: Supervisor,
     next: AtomicUsize,
     begun: Instant,
@@ -185,31 +168,27 @@ impl Round<'_> {
                 self.explore(index, &ticket)
             }
         };
-        if self.resources.fail_fast && self.caller.is_failure(index, &judgement) {
+        if self.schedule.resources.fail_fast && self.caller.is_failure(index, &judgement) {
             self.supervisor.end_all(Cause::Failure);
         }
         Some((index, judgement))
     }
 
     fn explore(&self, index: usize, ticket: &Arc<Ticket>) -> Judgement {
-        let (job, caller) = (&self.jobs[index], self.caller);
-        let decisive = if self.resources.fail_fast { caller.decisive(index) } else { Vec::new() };
+        let (job, caller, resources) = (&self.jobs[index], self.caller, &self.schedule.resources);
+        let decisive = if resources.fail_fast { caller.decisive(index) } else { Vec::new() };
         let may_stop = !decisive.is_empty();
         // The index after the last property stands for a panic.
         let sought = if may_stop {
             Sought::Any([decisive, vec![job.claims.len()]].concat())
         } else {
-            sought(job, self.ends_early)
+            sought(job, self.schedule.ends_early)
         };
-        let reductions = if self.resources.whole { Reductions::None } else { caller.reductions() };
+        let reductions = if resources.whole { Reductions::None } else { caller.reductions() };
+        let threads = if self.jobs.len() == 1 { resources.threads.max(1) } else { 1 };
+        let options = SearchOptions::with(reductions).threads(threads);
         let mut found = guided::beside(&job.cluster, caller.guided(index), ticket, || {
-            job.cluster.explore(
-                &sought,
-                SearchOptions::with(reductions)
-                    .threads(self.threads_for_one())
-                    .recording(caller.traffic(index)),
-                ticket,
-            )
+            job.cluster.explore(&sought, options.recording(caller.traffic(index)), ticket)
         });
         if may_stop && matches!(found.end, End::Satisfied) {
             found.end = End::Truncated(Cause::Failure);
@@ -217,13 +196,8 @@ impl Round<'_> {
         job.judgement(found)
     }
 
-    /// The number of threads for each job.
-    fn threads_for_one(&self) -> usize {
-        if self.jobs.len() == 1 { self.resources.threads.max(1) } else { 1 }
-    }
-
     fn patience(&self, index: usize) -> Patience {
-        match (self.time)(self.jobs[index]) {
+        match (self.schedule.time)(self.jobs[index]) {
             Allowance::Own(time) => time.into(),
             Allowance::Shared { time, once_violated } => Patience {
                 time: self.share(index, time),
@@ -233,7 +207,7 @@ impl Round<'_> {
     }
 
     fn share(&self, index: usize, time: Duration) -> Duration {
-        let rounds = (self.jobs.len() - index).div_ceil(self.resources.threads.max(1));
+        let rounds = (self.jobs.len() - index).div_ceil(self.schedule.resources.threads.max(1));
         let rounds = u32::try_from(rounds).unwrap_or(u32::MAX);
         time.saturating_sub(self.begun.elapsed()) / rounds
     }

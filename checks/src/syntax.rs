@@ -60,8 +60,7 @@ impl Syntax {
     }
 
     pub(crate) fn add(&mut self, file: &Path, text: &str) -> Result<(), Failure> {
-        let syntax = syn::parse_file(text)
-            .map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
+        let syntax = syn::parse_file(text).map_err(|error| files::invalid(file, error))?;
         let function = |name: &syn::Ident, attributes: &[Attribute], body: &syn::Block| Function {
             name: name.to_string(),
             file: file.to_owned(),
@@ -70,16 +69,22 @@ impl Syntax {
             body: source(body),
             body_line: body.span().start().line,
         };
+        let declared = |name: &syn::Ident, attributes: &[Attribute], is_enum, members| Type {
+            name: name.to_string(),
+            about: summary(attributes),
+            is_enum,
+            members,
+        };
         for item in &syntax.items {
             if let Item::Struct(of) = item {
-                self.declare(&of.ident, &of.attrs, false, fields(&of.fields));
+                self.types.push(declared(&of.ident, &of.attrs, false, fields(&of.fields)));
             } else if let Item::Enum(of) = item {
                 let variants = of.variants.iter().map(|variant| Member {
                     name: variant.ident.to_string(),
                     content: listed(&fields(&variant.fields)),
                     about: summary(&variant.attrs),
                 });
-                self.declare(&of.ident, &of.attrs, true, variants.collect());
+                self.types.push(declared(&of.ident, &of.attrs, true, variants.collect()));
             } else if let Item::Fn(of) = item {
                 self.functions.push(function(&of.sig.ident, &of.attrs, &of.block));
             } else if let Item::Impl(of) = item {
@@ -90,16 +95,6 @@ impl Syntax {
             }
         }
         Ok(())
-    }
-
-    fn declare(
-        &mut self,
-        name: &syn::Ident,
-        of: &[Attribute],
-        is_enum: bool,
-        members: Vec<Member>,
-    ) {
-        self.types.push(Type { name: name.to_string(), about: summary(of), is_enum, members });
     }
 
     pub(crate) fn find(&self, name: &str) -> Result<&Type, Failure> {

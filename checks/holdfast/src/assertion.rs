@@ -12,12 +12,9 @@ pub(crate) fn assert_as_claimed(family: &Family) {
     let entries: Vec<_> = family.entries().filter(|entry| entry.tier == Tier::Quick).collect();
     assert!(!entries.is_empty(), "{} has no quick scenario", family.name);
     for entry in &entries {
-        assert!(
-            entry.problem().is_none(),
-            "scenario {}: {}",
-            entry.name,
-            entry.problem().as_deref().unwrap_or_default()
-        );
+        if let Some(problem) = entry.problem() {
+            panic!("scenario {}: {problem}", entry.name);
+        }
     }
     let (outcomes, status) = check_own(family, &entries);
     let mut table = Vec::new();

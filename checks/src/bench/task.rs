@@ -15,7 +15,6 @@ use crate::explore::{
     End, Engine, Exploration, Reductions, SearchOptions, Sought, Storage, Supervisor, Ticket,
 };
 use crate::resources::Limits;
-use crate::run::deliveries::Deliveries;
 use crate::run::exploring::Exploring;
 
 /// A measurement with its limits.
@@ -137,16 +136,7 @@ impl Request {
         let families = families();
         let limits =
             Limits { memory: Some(self.memory), time: Some(self.time), ..Limits::default() };
-        let (entries, deliveries) = (Vec::from_iter(quick(&families)), &Deliveries::default());
-        let exploring = Exploring {
-            is_guided: false,
-            ends_early: false,
-            limits: &limits,
-            fail_fast: false,
-            reports_progressively: false,
-            storage: Storage::PLAIN,
-            deliveries,
-        };
+        let (entries, exploring) = (Vec::from_iter(quick(&families)), Exploring::plain(&limits));
         let (outcomes, taken) = watched(|| exploring.explore(&entries, &mut ()));
         let explored = || outcomes.iter().map(|outcome| &outcome.judgement);
         Measurement {

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use holdfast_cluster::diagnosis::Trigger;
+use holdfast_text::kebab_case;
 
 use super::Sources;
 use crate::catalog::{AnyScenario, Family};
@@ -75,12 +76,12 @@ impl<'a> Locator<'a> {
             let functions = syntax.functions.iter().filter(|it| it.name == name);
             functions.collect::<Vec<_>>()
         };
-        let own = variant.and_then(|it| called(&format!("on_{}", snake_case(it))).pop());
+        let own = variant
+            .and_then(|it| called(&format!("on_{}", kebab_case(it).replace('-', "_"))).pop());
         let dispatchers: Vec<_> = otherwise.iter().flat_map(|name| called(name)).collect();
         let arm = || dispatchers.iter().find_map(|it| Some((*it, it.line_naming(variant?)?)));
-        let whole = |function: &'_ Function| function.line;
-        let found = own.map(|it| (it, whole(it))).or_else(arm);
-        let (function, line) = found.or_else(|| dispatchers.first().map(|it| (*it, whole(it))))?;
+        let found = own.map(|it| (it, it.line)).or_else(arm);
+        let (function, line) = found.or_else(|| dispatchers.first().map(|it| (*it, it.line)))?;
         Some(handler(function, None, line))
     }
 
@@ -180,18 +181,6 @@ fn handler(function: &Function, rule: Option<&str>, line: usize) -> Handler {
         function: function.name.clone(),
         location: format!("{}:{line}", function.file.display()),
     }
-}
-
-/// `request_vote` for `RequestVote`.
-fn snake_case(variant: &str) -> String {
-    let mut name = String::new();
-    for letter in variant.chars() {
-        if letter.is_uppercase() && !name.is_empty() {
-            name.push('_');
-        }
-        name.extend(letter.to_lowercase());
-    }
-    name
 }
 
 #[cfg(all(test, feature = "single-leader", feature = "certification"))]

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::bench::{Bar, Comparison, Plan, Processes, Report, Request, table};
 use crate::catalog::{families, find};
-use crate::command::document::record_measured;
+use crate::command::document::{nearest_root, record_measured};
 use crate::error::Failure;
 use crate::verdict::Status;
 use holdfast_text::{duration, size};
@@ -62,7 +62,7 @@ impl Bench {
             table(&report, out)?;
         }
         if self.write {
-            for file in record_measured(self.root.as_deref(), &report)? {
+            for file in record_measured(&self.root.map_or_else(nearest_root, Ok)?, &report)? {
                 anstream::eprintln!("{}: rewritten", file.display());
             }
         }

@@ -74,8 +74,7 @@ fn judge(
     let (exploration, work) = within(limit, supervisor, |ticket| {
         entry.cluster.explore(sought, SearchOptions::with(reductions), ticket)
     });
-    let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
-    (Judgement::new(exploration, claims), work)
+    (entry.judgement(exploration), work)
 }
 
 /// Runs a `search` on this thread, and stops it at `limit`.

@@ -56,14 +56,11 @@ impl Harm {
 
 /// `case` with the properties that show lost data, where its protocol has them.
 pub(crate) fn with_losses(case: &AnyScenario) -> AnyScenario {
-    losses(case).fold(case.clone(), |case, name| case.with_invariant(name, false).unwrap_or(case))
+    let add = |case: AnyScenario, name| case.with_invariant(name, false).unwrap_or(case);
+    case.data_losses().fold(case.clone(), add)
 }
 
 /// Whether a violation of `statement` is lost data or a wrong answer.
 pub(crate) fn is_harm(case: &AnyScenario, statement: &Statement) -> bool {
-    statement.kind == Kind::Guarantee || losses(case).any(|it| it == statement.name)
-}
-
-fn losses(case: &AnyScenario) -> impl Iterator<Item = &'static str> + use<> {
-    case.data_losses()
+    statement.kind == Kind::Guarantee || case.data_losses().any(|it| it == statement.name)
 }

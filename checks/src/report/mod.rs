@@ -33,6 +33,7 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use clap::ValueEnum;
+pub(crate) use holdfast_text::{wrap, wrap_whole};
 
 pub use crate::progress::Progress;
 pub(crate) use columns::columns;
@@ -62,18 +63,6 @@ use crate::verdict::Status;
 
 /// The width of text without a terminal.
 const USUAL_WIDTH: usize = 100;
-
-/// Breaks text into lines of at most `width` characters. Longer words are cut.
-#[must_use]
-pub fn wrap(words: &str, width: usize) -> Vec<String> {
-    holdfast_text::wrap(words, width)
-}
-
-/// Like [`wrap`], but a longer word, such as a name, stays whole on a line of its own.
-#[must_use]
-pub(crate) fn wrap_whole(words: &str, width: usize) -> Vec<String> {
-    holdfast_text::wrap_whole(words, width)
-}
 
 /// The output format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]

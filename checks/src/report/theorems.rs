@@ -2,7 +2,8 @@
 
 use std::io::{self, Write};
 
-use super::{Tone, styled, wrap_whole};
+use super::prose::paragraph;
+use super::{Tone, wrap_whole};
 use crate::catalog::program;
 use crate::outcome::locate::Locate;
 use crate::run::stages::theorems::TheoremResult;
@@ -47,9 +48,7 @@ pub(super) fn write(
         let names: Vec<_> = names.collect();
         if !names.is_empty() {
             writeln!(out)?;
-            for line in wrap_whole(&format!("{heading}: {}", names.join(", ")), width) {
-                writeln!(out, "{}", styled(Tone::of(status), &line))?;
-            }
+            paragraph(Tone::of(status), &format!("{heading}: {}", names.join(", ")), width, out)?;
         }
     }
     Ok(())

@@ -1,5 +1,6 @@
 //! Explores scenarios with the limits and options of a run.
 
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use holdfast_cluster::traffic::Traffic;
@@ -74,7 +75,21 @@ impl Caller for Batch<'_> {
     }
 }
 
-impl Exploring<'_> {
+impl<'l> Exploring<'l> {
+    /// Explores every state within `limits`, and neither announces nor records anything.
+    pub(crate) fn plain(limits: &'l Limits) -> Self {
+        static UNRECORDED: LazyLock<Deliveries> = LazyLock::new(Deliveries::default);
+        Self {
+            limits,
+            fail_fast: false,
+            reports_progressively: false,
+            is_guided: false,
+            ends_early: false,
+            storage: Storage::PLAIN,
+            deliveries: &UNRECORDED,
+        }
+    }
+
     pub(crate) fn explore<'a>(
         &self,
         entries: &[&'a AnyScenario],
@@ -103,7 +118,8 @@ impl Exploring<'_> {
         time: &(dyn Fn(&AnyScenario) -> Allowance + Sync),
         observer: &mut dyn Observer,
     ) -> Vec<Outcome<'a>> {
-        let resources = Resources { storage: self.storage.clone(), ..self.resources(entries) };
+        let resources = self.limits.resources(entries.iter().map(|it| it.tier), self.fail_fast);
+        let resources = Resources { storage: self.storage.clone(), ..resources };
         let batch = Batch { entries, deliveries: self.deliveries, is_guided: self.is_guided };
         let schedule = Schedule { resources, time, ends_early: self.ends_early };
         outcomes(entries, schedule::run(entries, schedule, &batch, observer))
@@ -128,11 +144,9 @@ impl Exploring<'_> {
         let relaxed = Vec::leak(misled.iter().filter_map(|it| it.entry.relaxed()).collect());
         let entries: Vec<&AnyScenario> = relaxed.iter().collect();
         let time = &|_: &AnyScenario| self.limits.time.map_or(RELAXED, Allowance::Own);
-        let schedule =
-            Schedule { resources: self.resources(&entries), time, ends_early: self.ends_early };
-        let batch =
-            Batch { entries: &entries, deliveries: &Deliveries::default(), is_guided: false };
-        let mut outcomes = outcomes(&entries, schedule::run(&entries, schedule, &batch, &mut ()));
+        let Self { limits, fail_fast, ends_early, .. } = *self;
+        let exploring = Self { fail_fast, ends_early, ..Self::plain(limits) };
+        let mut outcomes = exploring.run(&entries, time, &mut ());
         outcomes.retain(|it| it.judgement.status() != Status::Fine);
         outcomes
     }
@@ -142,10 +156,6 @@ impl Exploring<'_> {
         interrupt::is_raised()
             || self.fail_fast
                 && outcomes.into_iter().any(|it| has_violation(it.entry, &it.judgement))
-    }
-
-    fn resources(&self, entries: &[&AnyScenario]) -> Resources {
-        self.limits.resources(entries.iter().map(|entry| entry.tier), self.fail_fast)
     }
 }
 
@@ -159,28 +169,14 @@ pub(crate) fn outcomes<'a>(
 #[cfg(all(test, feature = "single-leader"))]
 mod tests {
     use super::*;
-    use crate::catalog::{families, find};
+    use crate::catalog::overclaimed;
     use crate::explore::Cause;
 
     #[test]
     fn fail_fast_stops_inside_a_scenario() {
-        let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
-        entry
-            .claims
-            .iter_mut()
-            .filter(|it| it.0.kind.is_safety())
-            .for_each(|it| it.1 = Verdict::Holds);
-        let (limits, deliveries) = &Default::default();
+        let (entry, limits) = (overclaimed(), Limits::default());
         let [whole, stopped] = [false, true].map(|fail_fast| {
-            let exploring = Exploring {
-                limits,
-                fail_fast,
-                reports_progressively: false,
-                is_guided: false,
-                ends_early: false,
-                storage: Storage::PLAIN,
-                deliveries,
-            };
+            let exploring = Exploring { fail_fast, ..Exploring::plain(&limits) };
             exploring.explore(&[&entry], &mut ()).remove(0).judgement
         });
         assert_eq!(

@@ -362,28 +362,15 @@ impl<'a> Findings<'a> {
 
 #[cfg(all(test, feature = "single-leader"))]
 mod tests {
-    use holdfast_cluster::Verdict;
-
     use super::*;
-    use crate::catalog::{families, find};
-    use crate::explore::{SearchOptions, Sought, Supervisor};
+    use crate::catalog::overclaimed;
+    use crate::run::exploring::explore;
     use crate::run::stages::vanished::Beyond;
 
     #[test]
     fn a_broken_guarantee_prevents_accepting_unless_its_scenario_is_named() {
-        let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
-        entry
-            .claims
-            .iter_mut()
-            .filter(|it| it.0.kind.is_safety())
-            .for_each(|it| it.1 = Verdict::Holds);
-        let ticket = Supervisor::new(u64::MAX).watch(std::time::Duration::MAX);
-        let judgement = entry.judgement(entry.cluster.explore(
-            &Sought::Everything,
-            SearchOptions::default(),
-            &ticket,
-        ));
-        let results = Findings::of(&[Outcome { entry: &entry, judgement }]);
+        let entry = overclaimed();
+        let results = Findings::of(&explore(vec![&entry], &Default::default(), false));
         assert_eq!(results.why_nothing_is_acceptable(&[]), Some(HARM));
         assert_eq!(results.why_nothing_is_acceptable(&["another".to_owned()]), Some(HARM));
         assert_eq!(results.why_nothing_is_acceptable(&[entry.name.to_owned()]), None);

@@ -153,12 +153,10 @@ impl Specified {
     ) -> (ChangedStep, String) {
         let location = format!("{}:{}", self.cases_file().display(), line + 1 + change.step);
         let is_panic = matches!(change.today, Err(Halt::Panicked(_)));
+        let changed = |sentence| ChangedStep { sentence, location, cases: 0, is_panic };
         let Some(step) = case.steps.get(change.step) else {
             let sentence = format!("Case {} has no steps.", case.header.case);
-            return (
-                ChangedStep { sentence: sentence.clone(), location, cases: 0, is_panic },
-                sentence,
-            );
+            return (changed(sentence.clone()), sentence);
         };
         let (what, kind) = match &change.today {
             Ok(today) => words::difference(&step.output, today),
@@ -186,10 +184,7 @@ impl Specified {
         } else {
             format!("{heading} {kind}")
         };
-        (
-            ChangedStep { sentence: format!("{heading}: {what}."), location, cases: 0, is_panic },
-            kind,
-        )
+        (changed(format!("{heading}: {what}.")), kind)
     }
 
     /// A sentence for each message, request or reply whose encoding has changed.
@@ -211,14 +206,10 @@ impl Specified {
                     let name = Some(Vec::from_iter(names(&old.value)).join(" "))
                         .filter(|it| !it.is_empty());
                     let name = name.unwrap_or_else(|| format!("{:?}", old.r#type));
-                    let [before, now] = [Some(old), today.as_ref()]
-                        .map(|it| it.map(|it| words::shortened(it.bytes.clone())));
-                    let (before, now) = (
-                        before.unwrap_or_default(),
-                        now.map_or("it no longer exists".to_owned(), |it| {
-                            format!("it is now {it}")
-                        }),
-                    );
+                    let before = words::shortened(old.bytes.clone());
+                    let now = today.map_or("it no longer exists".to_owned(), |it| {
+                        format!("it is now {}", words::shortened(it.bytes))
+                    });
                     let location = format!("{}:{}", self.encodings_file().display(), at + 1);
                     (
                         name.clone(),

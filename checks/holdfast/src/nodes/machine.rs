@@ -178,10 +178,7 @@ impl<P: Sendable> Hosted for AsNode<P> {
     /// Arming a failure detector again postpones it. A retransmission timer is never postponed, or
     /// it would not fire under load.
     fn is_put_off(&self, timer: P::Timer) -> bool {
-        match self.purpose(timer) {
-            Purpose::Progress => false,
-            Purpose::Suspicion => true,
-        }
+        self.purpose(timer) == Purpose::Suspicion
     }
 
     fn is_bulky(_: &P::Message) -> bool {

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{nearest_root, pages};
+use super::pages;
 use crate::bench::{Report, markdown};
 use crate::command::fill::filled;
 use crate::error::Failure;
@@ -18,12 +18,8 @@ pub(super) const MEASURED: &str = "measured";
 ///
 /// # Errors
 /// If a file cannot be read, parsed or written.
-pub(crate) fn record_measured(
-    root: Option<&Path>,
-    report: &Report,
-) -> Result<Vec<PathBuf>, Failure> {
-    let root = root.map_or_else(nearest_root, |root| Ok(root.to_path_buf()))?;
-    let pages = pages(&root)?;
+pub(crate) fn record_measured(root: &Path, report: &Report) -> Result<Vec<PathBuf>, Failure> {
+    let pages = pages(root)?;
     let file = root.join(FILE);
     files::write_json(&file, report)?;
     let mut written = vec![file];

@@ -157,7 +157,7 @@ impl Questions {
 
 /// The properties that random walks through the clusters of a configuration do not violate.
 fn kept_without_a_fault(words: &[String]) -> Result<Vec<&'static str>, String> {
-    let (worlds, _) = worlds(&families(), words).map_err(|failure| failure.to_string())?;
+    let worlds = worlds(&families(), words).map_err(|failure| failure.to_string())?;
     let gait = Gait { steps: STEPS.into(), seed: 0, threads: cores() as u64 };
     let walks = walk_each(&worlds, gait, WALKS, |_| true, EVERYWHERE);
     let judged = worlds.iter().flat_map(|world| world.statements());

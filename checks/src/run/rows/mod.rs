@@ -173,14 +173,13 @@ pub(crate) fn cell(
     observer: &mut dyn Observer,
 ) -> Result<Option<(Cell, Vec<Outcome<'static>>)>, Failure> {
     let Some((variant, "")) = Variant::named(families, name).transpose()? else { return Ok(None) };
-    let Some(column) = COLUMNS.iter().position(|it| property.is_none_or(|own| own == it.property))
+    let Some(column) = COLUMNS.iter().find(|it| property.is_none_or(|own| own == it.property))
     else {
         let columns = COLUMNS.map(|it| it.property).join(", ");
         return Err(Failure::Usage(format!(
             "{name} is a row of the table of designs, whose columns are {columns}"
         )));
     };
-    let column = &COLUMNS[column];
     Ok(Some(match claimed(&variant, column).filter(|_| variant.changes.is_empty()) {
         Some(cell) => (cell.clone(), Vec::new()),
         None => search(&variant, column, limits, observer),

@@ -40,8 +40,7 @@ struct Watch<'a> {
 impl Observer for Watch<'_> {
     fn finished(&mut self, job: usize, judgement: &Judgement) -> Vec<String> {
         let Some(told) = &mut self.told else { return Vec::new() };
-        let gravest =
-            Difference::all(self.batch[job], judgement).into_iter().min_by_key(|it| it.gravity);
+        let gravest = Difference::gravest(self.batch[job], judgement);
         let new = gravest.filter(|it| it.gravity.is_violation() && told.insert(it.name.to_owned()));
         new.iter().map(Difference::news).collect()
     }

@@ -276,9 +276,7 @@ fn kept(world: AnyScenario) -> &'static AnyScenario {
 mod tests {
     use super::*;
     use crate::catalog::{families, family};
-    use crate::explore::Storage;
     use crate::resources::Limits;
-    use crate::run::deliveries::Deliveries;
 
     #[test]
     fn a_dropped_scenario_neither_passes_nor_covers_anything() {
@@ -287,16 +285,7 @@ mod tests {
         let plan = family.generated().expect("nodes run it").plan(Tier::Quick);
         let survey = |threads, most_states| {
             let limits = Limits { threads: Some(threads), ..Limits::default() };
-            let deliveries = Deliveries::default();
-            let exploring = Exploring {
-                is_guided: false,
-                ends_early: false,
-                limits: &limits,
-                fail_fast: false,
-                reports_progressively: false,
-                storage: Storage::PLAIN,
-                deliveries: &deliveries,
-            };
+            let exploring = Exploring::plain(&limits);
             explore_all((family.name, Tier::Quick), &plan, None, most_states, &exploring)
         };
         let (whole, limited) = (survey(2, None), survey(2, Some(300)));

@@ -232,7 +232,6 @@ impl Observer for News<'_, '_, '_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::explore::{End, Exploration};
 
     #[test]
     fn a_finished_search_replaces_a_postponed_one_even_with_fewer_states() {

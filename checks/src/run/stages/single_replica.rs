@@ -24,7 +24,7 @@ use crate::walks::{EVERYWHERE, Gait, walk};
 
 /// The results of one family's single-replica check, which stops when a scenario has a serious
 /// failure or ends early.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct SingleReplicaResult {
     pub(crate) family: &'static str,
     pub(crate) worlds: usize,
@@ -54,20 +54,6 @@ pub(crate) struct WholeRun {
 }
 
 impl SingleReplicaResult {
-    pub(crate) const fn of(family: &'static str, worlds: usize) -> Self {
-        Self {
-            family,
-            worlds,
-            passed: Vec::new(),
-            states: 0,
-            time: Duration::ZERO,
-            explored: 0,
-            random_steps: 0,
-            failed: Vec::new(),
-            whole: None,
-        }
-    }
-
     pub(crate) fn status(&self) -> Status {
         crate::outcome::status(&self.failed)
     }
@@ -143,7 +129,8 @@ fn explore(
             explored
         })
     });
-    let mut isolated = SingleReplicaResult::of(family.name, worlds.len());
+    let mut isolated =
+        SingleReplicaResult { family: family.name, worlds: worlds.len(), ..Default::default() };
     // Ignore the scenarios that other threads have explored after the one that ended the stage.
     for explored in explored.into_iter().take(last.into_inner().saturating_add(1)).flatten() {
         isolated.explored += 1;

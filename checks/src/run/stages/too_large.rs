@@ -215,17 +215,8 @@ pub(crate) fn take(judgement: &mut Judgement, (property, trace): Harm) {
 #[cfg(all(test, feature = "single-leader"))]
 mod tests {
     use super::*;
-    use crate::catalog::{families, find};
+    use crate::catalog::overclaimed;
     use crate::explore::Exploration;
-
-    /// A scenario with a known counterexample, but with the claim that its properties hold.
-    fn overclaimed() -> AnyScenario {
-        let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
-        for (_, claim) in entry.claims.iter_mut().filter(|(it, _)| it.kind.is_safety()) {
-            *claim = Verdict::Holds;
-        }
-        entry
-    }
 
     #[test]
     fn each_smaller_version_has_one_fault_or_one_step_less() {

@@ -89,15 +89,7 @@ pub(crate) fn of_own_design(
     depth: Depth,
     limits: &Limits,
 ) -> WorkloadResult {
-    let exploring = Exploring {
-        limits,
-        fail_fast: false,
-        reports_progressively: false,
-        is_guided: false,
-        ends_early: false,
-        storage: Storage::PLAIN,
-        deliveries: &Deliveries::default(),
-    };
+    let exploring = Exploring::plain(limits);
     explore(variant.family, variant.workloads(depth), (depth, Some(MOST_OWN_STATES)), &exploring)
 }
 
