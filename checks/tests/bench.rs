@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use crate::support::binary::{Ran, check};
+use crate::support::binary::{Ran, assert_refused, check};
 use holdfast_check::bench::{Comparison, Measurement, Plan, Request, Search, Task};
 use holdfast_check::catalog::{families, find};
 use serde_json::Value;
@@ -88,8 +88,7 @@ fn the_lower_bound_has_the_requested_number_of_rows() {
 #[test]
 fn a_search_without_time_is_truncated() {
     let ran = benched(&["--time", "0s"]);
-    assert_eq!(ran.code, 3, "{}{}", ran.out, ran.err);
-    assert!(ran.out.contains("truncated: out of time"), "{}", ran.out);
+    ran.assert_prints(3, "truncated: out of time");
 }
 
 #[test]
@@ -109,8 +108,7 @@ fn measurements_are_recorded_and_written_between_markers() {
     assert_eq!(check(&["document", "--root", root, "--write"]).code, 0);
     assert!(read().contains("Nothing was measured"), "{}", read());
     let ran = benched(&["--write", "--root", root]);
-    assert_eq!(ran.code, 0, "{}", ran.err);
-    assert!(ran.err.contains("checks/recorded/measured.json: rewritten"), "{}", ran.err);
+    ran.assert_complains(0, "checks/recorded/measured.json: rewritten");
     let text = read();
     assert!(text.starts_with("Before.\n<!-- generated: measured -->\n"), "{text}");
     assert!(text.ends_with("\n<!-- end generated -->\nAfter.\n"), "{text}");
@@ -142,13 +140,8 @@ fn the_default_plan_has_a_large_a_middle_and_a_small_scenario() {
 
 #[test]
 fn unknown_scenarios_are_refused() {
-    let refused = |arguments: &[&str], said: &str| {
-        let ran = check(&[&["bench"], arguments].concat());
-        assert_eq!((ran.code, ran.out.as_str()), (2, ""), "{arguments:?}");
-        assert!(ran.err.contains(said), "{arguments:?} does not say {said}: {}", ran.err);
-    };
-    refused(&["asynchronous-failovr"], "did you mean asynchronous-failover");
-    refused(&["--repetitions", "0"], "--repetitions");
-    refused(&["--root", "."], "--write");
-    refused(&["--measure", "nothing"], "--measure");
+    assert_refused(&["bench", "asynchronous-failovr"], &["did you mean asynchronous-failover"]);
+    assert_refused(&["bench", "--repetitions", "0"], &["--repetitions"]);
+    assert_refused(&["bench", "--root", "."], &["--write"]);
+    assert_refused(&["bench", "--measure", "nothing"], &["--measure"]);
 }

@@ -9,53 +9,28 @@ use holdfast_check::literature;
 use holdfast_check::verdict::{Kind, Statement};
 use holdfast_models::cluster::Verdict;
 
+use crate::support::files::assert_none;
+
 /// The known facts that a family has to cover, or to leave out with a reason.
 fn known_rows(family: &str) -> BTreeSet<String> {
-    let numbered = |letter: &'static str, numbers: std::ops::RangeInclusive<u8>| {
-        numbers.map(move |number| format!("{letter}{number:02}"))
+    let rows = |letter: char, numbers: std::ops::RangeInclusive<u8>, except: &[u8]| {
+        let numbers = numbers.filter(|number| !except.contains(number));
+        BTreeSet::from_iter(numbers.map(|number| format!("{letter}{number:02}")))
     };
     match family {
-        "single-leader" => {
-            // A48 and D09 are unused.
-            let known = numbered("A", 1..=47).chain(numbered("A", 49..=68));
-            known
-                .chain(numbered("D", 1..=3))
-                .chain(numbered("D", 6..=8))
-                .chain(numbered("D", 10..=10))
-                .collect()
-        }
-        "leaderless" => {
-            // C04, C07, C13, C21 and C26 are unused.
-            let known =
-                numbered("C", 1..=3).chain(numbered("C", 5..=6)).chain(numbered("C", 8..=12));
-            known
-                .chain(numbered("C", 14..=20))
-                .chain(numbered("C", 22..=25))
-                .chain(numbered("C", 27..=43))
-                .chain(["D01", "D03", "D04", "D05"].map(str::to_owned))
-                .collect()
-        }
+        // A48 and D09 are unused.
+        "single-leader" => &rows('A', 1..=68, &[48]) | &rows('D', 1..=10, &[4, 5, 9]),
+        // C04, C07, C13, C21 and C26 are unused.
+        "leaderless" => &rows('C', 1..=43, &[4, 7, 13, 21, 26]) | &rows('D', 1..=5, &[2]),
+        // B06, B16, B36 and B49 are unused. The other rows below B18 belong to the next families.
         "multi-leader" => {
-            // B06, B16, B36 and B49 are unused.
-            let given = |row: &String| !["B06", "B16", "B36", "B49"].contains(&row.as_str());
-            let shared = ["D01", "D03", "D04", "D06", "D07"].map(str::to_owned);
-            let elsewhere = [
-                "B01", "B02", "B03", "B04", "B05", "B07", "B08", "B09", "B10", "B11", "B12", "B13",
-                "B14", "B15", "B17",
-            ];
-            let given = |row: &String| given(row) && !elsewhere.contains(&row.as_str());
-            numbered("B", 1..=60).filter(given).chain(["B24c".to_owned()]).chain(shared).collect()
+            let mut known = &rows('B', 18..=60, &[36, 49]) | &rows('D', 1..=7, &[2, 5]);
+            known.insert("B24c".to_owned());
+            known
         }
-        "multi-leader-home-region" => {
-            ["B14", "B15", "B17", "D01", "D03", "D04"].map(str::to_owned).into()
-        }
-        "multi-leader-locking" => {
-            ["B01", "B02", "B03", "B04", "D01", "D03", "D04"].map(str::to_owned).into()
-        }
-        "multi-leader-certification" => {
-            let shared = ["D01", "D03", "D04"].map(str::to_owned);
-            numbered("B", 5..=5).chain(numbered("B", 7..=13)).chain(shared).collect()
-        }
+        "multi-leader-home-region" => &rows('B', 14..=17, &[16]) | &rows('D', 1..=4, &[2]),
+        "multi-leader-locking" => &rows('B', 1..=4, &[]) | &rows('D', 1..=4, &[2]),
+        "multi-leader-certification" => &rows('B', 5..=13, &[6]) | &rows('D', 1..=4, &[2]),
         "sharded" => BTreeSet::new(),
         unknown => panic!("which rows does the family {unknown} decide?"),
     }
@@ -91,10 +66,6 @@ fn claims(entry: &AnyScenario) -> impl Iterator<Item = (Statement, Verdict)> {
 /// Whether `entry` claims a verdict on the property `name` that satisfies `wanted`.
 fn claim(entry: &AnyScenario, name: &str, wanted: fn(Verdict) -> bool) -> bool {
     claims(entry).any(|(statement, verdict)| statement.name == name && wanted(verdict))
-}
-
-fn assert_empty(problems: &[String]) {
-    assert!(problems.is_empty(), "\n{}", problems.join("\n"));
 }
 
 #[test]
@@ -200,7 +171,7 @@ fn every_known_fact_has_a_scenario_or_is_left_out_with_a_reason() {
         for (row, why) in family.omissions.facts {
             assert!(why.ends_with('.'), "why is {row} left out? {why}");
         }
-        assert_empty(&problems);
+        assert_none(&problems);
     }
 }
 
@@ -240,7 +211,7 @@ fn safeguards_have_twin_scenarios_that_differ_only_in_the_safeguard() {
             }
         }
     }
-    assert_empty(&problems);
+    assert_none(&problems);
 }
 
 /// Whether some property is violated without `safeguard`, and holds in a scenario that only differs
@@ -274,7 +245,7 @@ fn every_property_is_claimed_somewhere() {
             !family.entries().any(|entry| claim(entry, property.name, |_| true))
         });
         let problems: Vec<_> = unclaimed.map(|property| property.name.to_owned()).collect();
-        assert_empty(&problems);
+        assert_none(&problems);
     }
 }
 
@@ -299,7 +270,7 @@ fn every_property_is_violated_by_a_scenario_or_excused() {
             assert!(why.ends_with('.'), "why is {name} never violated? {why}");
         }
     }
-    assert_empty(&problems);
+    assert_none(&problems);
 }
 
 #[test]

@@ -129,8 +129,7 @@ fn a_checkpoint_is_locked_by_one_process() {
     let other = fs::File::open(folder.path().join("lock")).expect("every checkpoint has one");
     other.lock().expect("no process holds it");
     let refused = check(&run(SMALL, &["--resume", path]));
-    assert_eq!(refused.code, 3, "{}", refused.out);
-    assert!(refused.out.contains("another process writes this checkpoint"), "{}", refused.out);
+    refused.assert_prints(3, "another process writes this checkpoint");
     drop(other);
     assert_eq!(check(&run(SMALL, &["--resume", path])).code, 0);
 }

@@ -2,20 +2,10 @@
 
 use std::process::Stdio;
 
-use crate::support::binary::{check, command, ran};
+use crate::support::binary::{assert_refused, check, command, ran};
 use serde_json::Value;
 
 const FAILOVER: &str = "asynchronous-failover";
-
-/// Checks that a command is refused: exit code 2, an error on standard error, and no output.
-fn assert_refused(arguments: &[&str], said: &[&str]) {
-    let refused = check(arguments);
-    assert_eq!(refused.code, 2, "{arguments:?}: {}{}", refused.out, refused.err);
-    assert_eq!(refused.out, "", "{arguments:?}");
-    for part in said {
-        assert!(refused.err.contains(part), "{arguments:?} does not say {part}: {}", refused.err);
-    }
-}
 
 #[test]
 fn help_shows_examples_and_every_exit_code() {
@@ -327,7 +317,7 @@ fn a_closed_pipe_does_not_change_the_exit_code() {
 #[test]
 fn a_filter_needs_no_command_and_a_protocol_has_either_spelling() {
     let report = check(&["design-asynchronous"]);
-    assert!(report.code == 0 && report.out.contains("7 scenarios"), "{}{}", report.out, report.err);
+    report.assert_prints(0, "7 scenarios");
     assert!(check(&["lst"]).err.contains("'list'"));
     for name in ["convergent", "certification", "home-region", "locking"] {
         let spellings = ['-', '/'].map(|sign| format!("multi-leader{sign}{name}"));

@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use crate::support::binary::{Ran, check};
+use crate::support::binary::{Ran, assert_contains, assert_refused, check};
 use holdfast_check::catalog::{entries, families};
 use holdfast_check::document::Records;
 use holdfast_models::cluster::Tier;
@@ -14,22 +14,17 @@ const MARKER: &str =
     "<!-- generated: counterexample asynchronous-failover no-acknowledged-update-is-lost -->";
 
 /// A folder with one page, and `check document` in it.
-struct Project {
-    root: PathBuf,
-}
+struct Project(tempfile::TempDir);
 
 impl Project {
-    fn new(name: &str, page: &str) -> Self {
-        let root = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("document").join(name);
-        let _ = fs::remove_dir_all(&root);
-        fs::create_dir_all(&root).expect("the build folder can be written");
-        let project = Self { root };
-        fs::write(project.page(), page).expect("the build folder can be written");
+    fn new(page: &str) -> Self {
+        let project = Self(tempfile::tempdir().expect("a temporary folder"));
+        fs::write(project.page(), page).expect("the folder can be written");
         project
     }
 
     fn page(&self) -> PathBuf {
-        self.root.join("README.md")
+        self.0.path().join("README.md")
     }
 
     fn text(&self) -> String {
@@ -37,7 +32,7 @@ impl Project {
     }
 
     fn document(&self, flags: &[&str]) -> Ran {
-        let root = self.root.to_str().expect("the build folder has a name in UTF-8");
+        let root = self.0.path().to_str().expect("the folder has a name in UTF-8");
         check(&[&["document", "--root", root], flags].concat())
     }
 }
@@ -45,20 +40,18 @@ impl Project {
 #[test]
 fn a_section_that_is_out_of_date_is_reported_and_not_changed() {
     let page = format!("Before.\n{MARKER}\nold\n<!-- end generated -->\nAfter.\n");
-    let project = Project::new("stale", &page);
+    let project = Project::new(&page);
     let compared = project.document(&[]);
     assert_eq!((compared.code, compared.err.as_str()), (1, ""));
     let said = "README.md:2: counterexample asynchronous-failover";
-    for part in [said, "is out of date", "check document --write"] {
-        assert!(compared.out.contains(part), "{part} is not in\n{}", compared.out);
-    }
+    assert_contains(&compared.out, &[said, "is out of date", "check document --write"]);
     assert_eq!(project.text(), page);
 }
 
 #[test]
 fn a_rewritten_section_is_up_to_date_and_other_text_is_kept() {
     let page = format!("Before.\n{MARKER}\nold\n<!-- end generated -->\nAfter.\n");
-    let project = Project::new("rewritten", &page);
+    let project = Project::new(&page);
     assert_eq!(project.document(&["--write"]).code, 0);
     let text = project.text();
     assert!(text.starts_with(&format!("Before.\n{MARKER}\n")), "{text}");
@@ -76,19 +69,17 @@ fn an_invalid_marker_is_reported_with_its_line() {
         ("<!-- generated: answers nosuch -->\n<!-- end generated -->\n", "no scenario"),
         ("<!-- generated: commands -->\n", "it has no end"),
     ];
-    for (index, (page, said)) in wrong.into_iter().enumerate() {
-        let refused = Project::new(&format!("wrong-{index}"), page).document(&[]);
+    for (page, said) in wrong {
+        let refused = Project::new(page).document(&[]);
         assert_eq!((refused.code, refused.out.as_str()), (2, ""), "{page}");
-        for part in ["README.md:1: ", said] {
-            assert!(refused.err.contains(part), "{part} is not in {}", refused.err);
-        }
+        assert_contains(&refused.err, &["README.md:1: ", said]);
     }
 }
 
 #[test]
 fn documents_are_not_compared_with_truncated_searches() {
     let page = format!("{MARKER}\nold\n<!-- end generated -->\n");
-    let project = Project::new("cut-short", &page);
+    let project = Project::new(&page);
     let cut_short = project.document(&["--write", "--time", "0s"]);
     assert_eq!((cut_short.code, cut_short.err.as_str()), (3, ""));
     assert!(cut_short.out.contains("check run asynchronous-failover"), "{}", cut_short.out);
@@ -112,17 +103,17 @@ fn documents_say_that_a_truncated_search_left_a_property_undecided() {
     let thorough = entries(&families).find(|entry| entry.tier == Tier::Thorough);
     let name = thorough.expect("something is thorough").name;
     let page = format!("<!-- generated: answers {name} -->\n<!-- end generated -->\n");
-    let project = Project::new("truncated", &page);
+    let project = Project::new(&page);
     let recorded = concat!(env!("CARGO_MANIFEST_DIR"), "/recorded/thorough.json");
     let recorded = fs::read_to_string(recorded).expect("thorough scenarios are recorded");
     let mut records: Value = serde_json::from_str(&recorded).expect("records are JSON");
     records[name]["truncated"] = "memory".into();
     let paths = records[name]["paths"].as_object_mut().expect("every property has a path or none");
     paths.values_mut().for_each(|path| *path = Value::Null);
-    fs::create_dir_all(project.root.join("checks/recorded"))
-        .expect("the build folder can be written");
-    fs::write(project.root.join("checks/recorded/thorough.json"), records.to_string())
-        .expect("the build folder can be written");
+    fs::create_dir_all(project.0.path().join("checks/recorded"))
+        .expect("the folder can be written");
+    fs::write(project.0.path().join("checks/recorded/thorough.json"), records.to_string())
+        .expect("the folder can be written");
     let written = project.document(&["--write"]);
     assert_eq!((written.code, written.err.as_str()), (0, ""), "{}", written.out);
     let text = project.text();
@@ -133,8 +124,6 @@ fn documents_say_that_a_truncated_search_left_a_property_undecided() {
 #[test]
 fn a_folder_without_documents_is_refused() {
     for root in ["no-such-folder", "Cargo.toml"] {
-        let refused = check(&["document", "--root", root]);
-        assert_eq!((refused.code, refused.out.as_str()), (2, ""), "{root}");
-        assert!(refused.err.contains(&format!("{root} has neither README.md")), "{}", refused.err);
+        assert_refused(&["document", "--root", root], &[&format!("{root} has neither README.md")]);
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use crate::support::binary::check;
-use crate::support::files::{files, name, root, text};
+use crate::support::files::{assert_none, files, name, root, text};
 use clap::CommandFactory;
 use holdfast_check::catalog::{entries, families, family, find};
 use holdfast_check::command::{CommandLine, Limits};
@@ -104,10 +104,6 @@ fn is_word(word: &str, separator: char) -> bool {
         && parts.iter().all(|part| {
             !part.is_empty() && part.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit())
         })
-}
-
-fn assert_none(problems: &[String]) {
-    assert!(problems.is_empty(), "\n{}", problems.join("\n"));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use holdfast_contract::protocol::{Effects, Protocol};
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
 use holdfast_models::leaderless::Leaderless;
 
-use crate::support::binary::check;
+use crate::support::binary::{assert_refused, check};
 
 const FAILOVER: &str = "asynchronous-failover";
 
@@ -74,15 +74,13 @@ fn diagrams_keep_the_given_width() {
 #[test]
 fn the_named_property_is_explained() {
     let explained = check(&["explain", FAILOVER, "an-update-is-acknowledged"]);
-    assert_eq!(explained.code, 0, "{}", explained.err);
-    assert!(explained.out.contains("expected: reached; found: reached in"), "{}", explained.out);
+    explained.assert_prints(0, "expected: reached; found: reached in");
 }
 
 #[test]
 fn a_property_that_holds_has_no_trace() {
     let explained = check(&["explain", FAILOVER, "obsolete-messages-are-ignored"]);
-    assert_eq!(explained.code, 0, "{}", explained.err);
-    assert!(explained.out.contains("found: holds"), "{}", explained.out);
+    explained.assert_prints(0, "found: holds");
     assert!(explained.out.contains("holds in all 40 states"), "{}", explained.out);
     assert!(numbers(&explained.out).is_empty(), "{}", explained.out);
 }
@@ -212,9 +210,7 @@ fn the_trace_of_figure_8_tells_what_decides_the_vote() {
 fn a_diagram_that_cannot_be_written_is_reported() {
     let file = folder("unwritable").join("no-such-folder").join("failover.svg");
     let name = file.to_str().expect("the build folder has a name in UTF-8");
-    let refused = check(&["explain", FAILOVER, "--svg", name]);
-    assert_eq!((refused.code, refused.out.as_str()), (2, ""));
-    assert!(refused.err.contains(name), "{}", refused.err);
+    assert_refused(&["explain", FAILOVER, "--svg", name], &[name]);
 }
 
 #[test]

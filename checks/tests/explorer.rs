@@ -15,7 +15,7 @@ use proptest::test_runner::{RngAlgorithm, TestRng};
 use serde_json::Value;
 use stateright::Model;
 
-use crate::support::binary::{check, command};
+use crate::support::binary::{assert_refused, check, command};
 use crate::support::browser::{Browser, Served};
 
 const FAILOVER: &str = "asynchronous-failover";
@@ -436,11 +436,8 @@ fn wrong_addresses_and_foreign_names_are_refused() {
 fn a_port_in_use_is_refused_before_the_search() {
     let taken = TcpListener::bind(("127.0.0.1", 0)).expect("some port is free");
     let port = taken.local_addr().expect("it has an address").port().to_string();
-    let refused = check(&["explore", FAILOVER, "--port", &port]);
-    assert_eq!((refused.code, refused.out.as_str()), (2, ""));
-    for part in [&format!("opening port {port}"), "--port"] {
-        assert!(refused.err.contains(part), "{}", refused.err);
-    }
+    let said = [&format!("opening port {port}"), "--port"];
+    assert_refused(&["explore", FAILOVER, "--port", &port], &said);
 }
 
 /// Retries `attempt` for up to a minute, until it has a result.

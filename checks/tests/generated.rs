@@ -70,7 +70,7 @@ fn scenarios_that_have_failed_in_the_thorough_tier_pass() {
 #[test]
 fn run_repeats_the_random_run_of_a_seed() {
     let ran = check(&["run", "single-leader:seed=358"]);
-    assert!(ran.code == 0 && ran.out.contains("Random runs: 0 of 1 failed"), "{}", ran.out);
+    ran.assert_prints(0, "Random runs: 0 of 1 failed");
 }
 
 #[test]
@@ -82,12 +82,7 @@ fn prepared_worlds_are_explored_as_stateright_explores_them() {
 #[test]
 fn explain_takes_the_name_of_a_world_and_shows_its_preparation() {
     let explained = check(&["explain", "single-leader:grown+read", "everything-happens"]);
-    assert_eq!(explained.code, 0, "{}{}", explained.out, explained.err);
-    assert!(
-        explained.out.contains("Preparation: replica 0 is asked to add replica 2"),
-        "{}",
-        explained.out
-    );
+    explained.assert_prints(0, "Preparation: replica 0 is asked to add replica 2");
 }
 
 #[test]
@@ -107,8 +102,7 @@ fn wrong_names_of_worlds_are_refused_with_the_reason() {
 #[test]
 fn a_run_that_has_not_ended_well_cites_no_proof() {
     let truncated = check(&["run", "old-entries-wait", "--format", "summary", "--time", "1ms"]);
-    assert_eq!(truncated.code, 3, "{}{}", truncated.out, truncated.err);
-    assert!(truncated.out.contains("but the code may not refine them"), "{}", truncated.out);
+    truncated.assert_prints(3, "but the code may not refine them");
     assert!(truncated.out.contains("ended early: old-entries-wait"), "{}", truncated.out);
 }
 
@@ -143,8 +137,7 @@ fn partitions_are_disjoint_and_together_explore_everything() {
 fn a_partition_says_that_it_is_one_even_if_it_is_empty() {
     for part in ["1/2", "2/2"] {
         let ran = check(&["run", "old-entries-count", "--partition", part, "--format", "summary"]);
-        assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
-        assert!(ran.out.contains(&format!("This is partition {part}")), "{}", ran.out);
+        ran.assert_prints(0, &format!("This is partition {part}"));
     }
     for wrong in ["0/2", "3/2", "1/0", "2"] {
         let ran = check(&["run", "--partition", wrong]);

@@ -1,7 +1,7 @@
 //! Tests that the three invariants detect bugs in the handlers of every protocol, and that all
 //! commands mean the same by their names.
 
-use holdfast_check::explore::{AnyCluster, End, SearchOptions, Sought};
+use holdfast_check::explore::{End, SearchOptions};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::designs::A_WRITE;
 use holdfast_cluster::invariants::Replicated;
@@ -15,7 +15,7 @@ use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, ReplicaS
 use holdfast_single_leader::SingleLeader;
 
 use crate::support::binary::check;
-use crate::support::supervised::supervised;
+use crate::support::supervised::{cluster_of, erased, nearest, searched};
 use crate::workloads::reachable;
 
 /// A protocol with its settings, and a bug in its handlers.
@@ -144,17 +144,9 @@ impl<P: Protocol> Protocol for Buggy<P> {
     }
 }
 
-fn cluster<P: Protocol>(
-    protocol: P,
-    environment: Environment,
-    properties: Vec<Property<P>>,
-) -> Cluster<P> {
-    Cluster { protocol, environment, clients: A_WRITE, properties, stop: Default::default() }
-}
-
 /// Shows the same replicas to the protocol itself.
 fn unwrapped<P: Protocol, T>(view: &View<'_, Buggy<P>>, look: impl Fn(&View<'_, P>) -> T) -> T {
-    let cluster = cluster(view.protocol().0.clone(), Environment::CALM, Vec::new());
+    let cluster = cluster_of(view.protocol().0.clone(), Environment::CALM, A_WRITE, Vec::new());
     let mut state = cluster.initial_state();
     for (id, place) in view.ids().zip(&mut state.places) {
         place.process = view
@@ -218,11 +210,8 @@ fn assert_bugs_are_detected<P: Replicated + Deployed>(
     for (bug, invariant, crashes) in cases {
         let search = |bug, crashes| {
             let faults = Environment::CALM.in_order().with_crashes(crashes);
-            let cluster =
-                AnyCluster(cluster(Buggy(settings.clone(), bug), faults, vec![invariant]).erased());
-            supervised(|ticket| {
-                cluster.explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
-            })
+            let buggy = Buggy(settings.clone(), bug);
+            nearest(&erased(&cluster_of(buggy, faults, A_WRITE, vec![invariant])), 0)
         };
         let correct = search(None, crashes.min(1));
         assert!(matches!(correct.end, End::Exhausted) && correct.traces[0].is_none(), "{design}");
@@ -257,7 +246,7 @@ fn assert_cache_changes_nothing<P: Replicated + Deployed>(design: &str) {
     ] {
         let (buggy, invariants) =
             (Buggy(settings.clone(), Some(bug.clone())), Property::INVARIANTS);
-        let plain = Cluster { clients, ..cluster(buggy, faults, invariants.to_vec()) }.erased();
+        let plain = cluster_of(buggy, faults, clients, invariants.to_vec()).erased();
         let (cached, mut has_failed) = (plain.memoised(holdfast_cluster::Room::default()), false);
         for state in reachable(&plain) {
             let verdicts = |of: &Cluster<_>| [0, 1, 2].map(|index| of.judge(index, &state));
@@ -287,9 +276,8 @@ fn progress_is_not_demanded_of_a_replica_that_hears_a_serving_leader() {
     let protocol = Deployment::<SingleLeader>::of().model(3, &settings).expect("nodes run it");
     let cut = Links::of(&[(0, 1), (0, 2), (2, 0)]);
     let faults = Environment { cut, ..Environment::CALM.in_order().with_suspicions(1) };
-    let cluster = AnyCluster(cluster(protocol, faults, vec![Property::MAKES_PROGRESS]).erased());
-    let found =
-        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket));
+    let cluster = erased(&cluster_of(protocol, faults, A_WRITE, vec![Property::MAKES_PROGRESS]));
+    let found = searched(&cluster, SearchOptions::default());
     assert!(matches!(found.end, End::Exhausted) && found.traces[0].is_none());
 }
 

@@ -2,15 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::support::files::{files, listed, name, root, text};
+use crate::support::files::{assert_none, files, listed, name, root, text};
 
 /// The maximum number of lines in a file, not counting the tests at its end.
 const LONGEST_FILE: usize = 650;
 const LONGEST_FUNCTION: usize = 80;
-
-fn assert_none(problems: &[String]) {
-    assert!(problems.is_empty(), "\n{}", problems.join("\n"));
-}
 
 #[test]
 fn the_top_level_has_the_expected_entries_only() {

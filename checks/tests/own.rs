@@ -122,8 +122,7 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     let package = folder.path().join("mine");
     let path = package.to_str().expect("a path in UTF-8");
     let new = check(&["new", path]);
-    assert_eq!(new.code, 0, "{}", new.err);
-    assert!(new.out.contains("cargo run"), "{}", new.out);
+    new.assert_prints(0, "cargo run");
     assert_as_claimed(&package, "", 2);
     let table = run(&package, &[]).out;
     let row = |name| table.lines().find(|it| it.contains(name)).unwrap_or_default();
@@ -131,8 +130,7 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     assert!(row(" asynchronous").contains("loses: lost machine"), "{table}");
 
     let explained = run(&package, &["explain", "does-not-wait"]);
-    assert_eq!(explained.code, 0, "{}", explained.err);
-    assert!(explained.out.contains("read-your-writes"), "{}", explained.out);
+    explained.assert_prints(0, "read-your-writes");
 
     if let Some(mut browser) = Browser::start() {
         let served = Served::start(&mut command(&package, &["--", "explore", "does-not-wait"]));
@@ -153,8 +151,7 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     assert!(product.err.contains("mongodb") && product.err.contains("mine"), "{}", product.err);
 
     let refused = run(&package, &["ask", "mine", "--acknowledge", "never"]);
-    assert_eq!(refused.code, 2, "{}", refused.out);
-    assert!(refused.err.contains("after-backups, at-once"), "{}", refused.err);
+    refused.assert_complains(2, "after-backups, at-once");
 }
 
 #[test]
@@ -180,8 +177,7 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
     });
     fs::write(package.join("faults.toml"), listed.concat()).expect("a new file");
     let survives = run(&package, &["faults", "faults.toml"]);
-    assert_eq!(survives.code, 1, "{}{}", survives.out, survives.err);
-    assert!(survives.out.contains("would catch 5 more"), "{}", survives.out);
+    survives.assert_prints(1, "would catch 5 more");
     let told = survives.out.split("would detect it:").skip(1);
     let suggested: String =
         told.map(|text| &text[..=text.rfind(";\n").expect("its end")]).collect();
@@ -359,8 +355,7 @@ fn a_new_package_finds_holdfast_where_it_is_told_to() {
         assert!(manifest.expect("a manifest").contains(&written), "{written}");
     }
     let refused = check(&["new", &path("nowhere"), "--to", &path("missing")]);
-    assert_eq!(refused.code, 2, "{}", refused.out);
-    assert!(refused.err.contains("no checkout of Holdfast"), "{}", refused.err);
+    refused.assert_complains(2, "no checkout of Holdfast");
     assert!(!folder.path().join("nowhere").exists());
 }
 
@@ -391,12 +386,7 @@ fn the_examples_have_the_claimed_verdicts() {
     }
     assert!(!run(&example("chain"), &["prove"]).out.contains("Not tied to the code"));
     let alone = run(&example("chain"), &["run", "chain:alone"]);
-    assert!(
-        alone.code == 0 && alone.out.contains("7 of 7 cases passed"),
-        "{}{}",
-        alone.out,
-        alone.err
-    );
+    alone.assert_prints(0, "7 of 7 cases passed");
 }
 
 #[test]
@@ -446,12 +436,7 @@ fn counterexamples_of_a_package_are_reenacted_on_its_nodes() {
         ran(command.args(["reenact", scenario]))
     };
     let chain = reenact("chain", "reads-anywhere");
-    assert_eq!(chain.code, 0, "{} {}", chain.out, chain.err);
-    assert!(
-        chain.out.contains("Clients saw a violation: linearizable (stale read"),
-        "{}",
-        chain.out
-    );
+    chain.assert_prints(0, "Clients saw a violation: linearizable (stale read");
     let lock = reenact("lock", "leases-overlap");
     assert_eq!(lock.code, 0, "{} {}", lock.out, lock.err);
     for part in ["CALL '\"Acquire\"'", "The nodes took every step of the trace, which violates"] {
@@ -486,8 +471,7 @@ fn the_crate_raft_has_its_violations_and_a_weak_digest_is_rejected() {
     let raft = wrapper("raft");
     assert_as_claimed(&raft, "", 7);
     let weak = run(&raft, &["run", "incomplete-digest", "--tier", "all"]);
-    assert_eq!(weak.code, 4, "{}{}", weak.out, weak.err);
-    assert!(weak.out.contains("the digest is incomplete"), "{}", weak.out);
+    weak.assert_prints(4, "the digest is incomplete");
     let alone = ran(&mut command(&raft, &["--example", "stale-read"]));
     assert!(alone.out.contains(r#"may answer "second" at index 1"#), "{}{}", alone.out, alone.err);
 }

@@ -1,11 +1,12 @@
 //! Tests of protocols and properties that panic: the result is "panicked" with a trace, never a
 //! success.
 
+use crate::support::binary::assert_contains;
 use crate::support::fragile::{Fragile, Where, cluster};
-use crate::support::supervised::{erased, supervised};
+use crate::support::supervised::{erased, nearest, searched, supervised};
 use holdfast_check::catalog::{families, find};
 use holdfast_check::command::Limits;
-use holdfast_check::explore::{End, Engine, Exploration, SearchOptions, Sought, Trace};
+use holdfast_check::explore::{End, Engine, Exploration, SearchOptions, Trace};
 use holdfast_check::report::{Format, status, write};
 use holdfast_check::scenarios::explore;
 use holdfast_check::verdict::{Finding, Judgement, Statement, Status};
@@ -37,10 +38,8 @@ const STEP_JUDGE_PANICS: Property<Fragile> =
         true
     });
 
-fn explored(cluster: &Cluster<Fragile>, sought: &Sought, threads: usize) -> Exploration {
-    supervised(|ticket| {
-        erased(cluster).explore(sought, SearchOptions::default().threads(threads), ticket)
-    })
+fn explored(cluster: &Cluster<Fragile>, threads: usize) -> Exploration {
+    searched(&erased(cluster), SearchOptions::default().threads(threads))
 }
 
 fn judged(cluster: &Cluster<Fragile>, exploration: Exploration) -> Judgement {
@@ -62,7 +61,7 @@ fn a_plain_invariant_about_steps_fails_instead_of_checking_nothing() {
     let plain =
         Property::invariant("plain", refinement.sentence, |view| view.every_step(|_| Ok(())));
     for properties in [vec![plain], vec![refinement, plain]] {
-        let exploration = explored(&cluster(Where::Nowhere, properties), &Sought::Everything, 1);
+        let exploration = explored(&cluster(Where::Nowhere, properties), 1);
         let End::Panicked { message, .. } = &exploration.end else {
             panic!("{:?}", exploration.end)
         };
@@ -78,7 +77,7 @@ fn a_second_refinement_checks_steps_too_whatever_its_sentence() {
     });
     let strict = Property { name: "strict", sentence: "Every replica stays idle.", ..strict };
     let cluster = cluster(Where::Nowhere, vec![lenient, strict]);
-    let judgement = judged(&cluster, explored(&cluster, &Sought::Everything, 1));
+    let judgement = judged(&cluster, explored(&cluster, 1));
     assert!(judgement.judged[1].finding.is_violation());
 }
 
@@ -89,7 +88,7 @@ fn headlines(trace: &Trace) -> Vec<&str> {
 #[test]
 fn without_a_fault_nothing_panics() {
     let cluster = cluster(Where::Nowhere, vec![ANSWERED]);
-    let exploration = explored(&cluster, &Sought::Everything, 1);
+    let exploration = explored(&cluster, 1);
     assert!(matches!(exploration.end, End::Exhausted), "{:?}", exploration.end);
     assert_eq!(judged(&cluster, exploration).status(), Status::Fine);
 }
@@ -100,7 +99,7 @@ fn a_panicking_handler_is_reported_with_the_shortest_trace() {
     for (place, steps) in [(Where::SecondRequest, 3), (Where::FirstMessage, 3)] {
         for threads in [1, 2] {
             let cluster = cluster(place, vec![ANSWERED]);
-            let exploration = explored(&cluster, &Sought::Everything, threads);
+            let exploration = explored(&cluster, threads);
             let (message, trace) = panicked(&exploration);
             assert_eq!(message, place.complaint(), "{threads} threads");
             assert_eq!(trace.steps(), steps, "{:?}", headlines(trace));
@@ -118,11 +117,8 @@ fn panics_are_found_where_stateright_finds_them() {
     let broken_judges = [JUDGE_PANICS, STEP_JUDGE_PANICS]
         .map(|judge| cluster(Where::Nowhere, vec![ANSWERED, judge]));
     for cluster in broken_handlers.into_iter().chain(broken_judges) {
-        let sought = Sought::Everything;
-        let reference = supervised(|ticket| {
-            erased(&cluster).explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
-        });
-        let found = explored(&cluster, &sought, 1);
+        let reference = searched(&erased(&cluster), SearchOptions::by(Engine::Stateright));
+        let found = explored(&cluster, 1);
         assert_eq!(panicked(&found), panicked(&reference));
         assert_eq!(found.states, reference.states);
         assert_eq!(found.depth, reference.depth);
@@ -133,7 +129,7 @@ fn panics_are_found_where_stateright_finds_them() {
 #[test]
 fn a_replica_that_cannot_start_is_reported_before_the_first_step() {
     let cluster = cluster(Where::Start, vec![ANSWERED]);
-    let exploration = explored(&cluster, &Sought::Everything, 1);
+    let exploration = explored(&cluster, 1);
     let (message, trace) = panicked(&exploration);
     assert_eq!((message, trace.steps()), (Where::Start.complaint(), 0));
 }
@@ -141,7 +137,7 @@ fn a_replica_that_cannot_start_is_reported_before_the_first_step() {
 #[test]
 fn other_properties_are_still_decided_after_a_panic() {
     let cluster = cluster(Where::SecondRequest, vec![ANSWERED, NONE_COUNTED]);
-    let judgement = judged(&cluster, explored(&cluster, &Sought::Everything, 1));
+    let judgement = judged(&cluster, explored(&cluster, 1));
     let findings: Vec<_> = judgement.judged.iter().map(|judged| judged.finding).collect();
     assert!(matches!(findings[0], Finding::ReachedIn(3)), "{findings:?}");
     let violated = Finding::Decided(Verdict::Violated { steps: 2 });
@@ -153,11 +149,9 @@ fn other_properties_are_still_decided_after_a_panic() {
 fn a_panicking_property_is_reported_with_the_shortest_trace() {
     for threads in [1, 2] {
         let cluster = cluster(Where::Nowhere, vec![ANSWERED, JUDGE_PANICS]);
-        let exploration = explored(&cluster, &Sought::Everything, threads);
+        let exploration = explored(&cluster, threads);
         let (message, trace) = panicked(&exploration);
-        for part in ["judge-breaks", "the judge breaks at 2"] {
-            assert!(message.contains(part), "{message}");
-        }
+        assert_contains(message, &["judge-breaks", "the judge breaks at 2"]);
         assert_eq!(trace.steps(), 3, "{threads} threads: {:?}", headlines(trace));
         assert_eq!(judged(&cluster, exploration).status(), Status::Panicked);
     }
@@ -166,7 +160,7 @@ fn a_panicking_property_is_reported_with_the_shortest_trace() {
 #[test]
 fn a_search_for_the_nearest_reports_a_panic_too() {
     let cluster = cluster(Where::Nowhere, vec![JUDGE_PANICS]);
-    let exploration = explored(&cluster, &Sought::Nearest(vec![0]), 1);
+    let exploration = nearest(&erased(&cluster), 0);
     assert_eq!(panicked(&exploration).1.steps(), 3);
 }
 

@@ -1,7 +1,7 @@
 //! Tests of quorums with `check ask leaderless`: the guarantees of w, r and n that are known from
 //! the literature on registers.
 
-use crate::support::binary::check;
+use crate::support::binary::{assert_refused, check};
 use crate::support::sample::some;
 
 /// Guarantees from strong to weak. Each implies the next.
@@ -143,8 +143,6 @@ fn impossible_quorums_are_refused() {
         (["--n", "3", "--fallback", "keeps-hints"], "needs at least 4 replicas"),
         (["--versions", "siblings", "--agreement", "everything"], "have no siblings"),
     ] {
-        let refused = check(&[&["ask", "leaderless"], &flags[..]].concat());
-        assert_eq!((refused.code, refused.out.as_str()), (2, ""), "{flags:?}");
-        assert!(refused.err.contains(said), "{flags:?}: {}", refused.err);
+        assert_refused(&[&["ask", "leaderless"], &flags[..]].concat(), &[said]);
     }
 }

@@ -177,7 +177,7 @@ fn redis_with_wait_loses_a_write_after_a_full_sync() {
         println!("NOT TRIED: {}", ran.err);
         return;
     }
-    assert!(ran.code == 1 && ran.out.contains("Lost in round"), "{}{}", ran.out, ran.err);
+    ran.assert_prints(1, "Lost in round");
 }
 
 /// Debian's own files, where they are installed and readable: nothing in them is left that is not

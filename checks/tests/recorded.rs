@@ -8,11 +8,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use holdfast_check::explore::{AnyCluster, SearchOptions, Sought};
-use holdfast_check::verdict::{Judgement, Statement, Status};
 use holdfast_models::cluster::script::{client, read, write};
 use holdfast_models::cluster::{
-    Cluster, Environment, FaultBudget, NetworkKind, Property, Section, scenarios,
+    Environment, FaultBudget, NetworkKind, Property, Section, scenarios,
 };
 use holdfast_models::consistency::Guarantee;
 use holdfast_models::single_leader::properties::NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -22,7 +20,7 @@ use tempfile::TempDir;
 
 use crate::support::binary::check;
 use crate::support::port::Reserved;
-use crate::support::supervised::supervised;
+use crate::support::supervised::assert_as_claimed;
 
 mod table {
     use super::*;
@@ -203,11 +201,5 @@ fn a_run_that_loses_a_write_becomes_a_scenario_that_loses_it() {
 
 #[test]
 fn the_printed_scenario_is_explored_with_the_same_findings() {
-    let scenario = table::SECTION.scenarios[0].erased();
-    let cluster = AnyCluster(Cluster::new(&scenario));
-    let explored =
-        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket));
-    let claims = scenario.verdicts.iter();
-    let claims = claims.map(|(property, claimed)| (Statement::of(property), Some(*claimed)));
-    assert_eq!(Judgement::new(explored, claims).status(), Status::Fine);
+    assert_as_claimed(&table::SECTION.scenarios[0]);
 }

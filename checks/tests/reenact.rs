@@ -44,16 +44,14 @@ fn a_write_that_the_table_calls_lost_is_missing_after_the_network_has_healed() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_command_that_nodes_do_not_offer_is_no_run_without_a_violation() {
     let ran = reenact("two-take-one-name");
-    assert_eq!(ran.code, 2, "{}{}", ran.out, ran.err);
-    assert!(ran.err.contains("they do not offer a command of the trace"), "{}", ran.err);
+    ran.assert_complains(2, "they do not offer a command of the trace");
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_stale_read_at_a_follower_is_seen_by_a_redis_client() {
     let ran = reenact("follower-reads");
-    assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
-    assert!(ran.out.contains("Clients saw a violation: read-your-writes"), "{}", ran.out);
+    ran.assert_prints(0, "Clients saw a violation: read-your-writes");
     assert!(!ran.out.contains("not as in the trace"), "{}", ran.out);
 }
 

@@ -1,15 +1,13 @@
 //! `check ask --save NAME` prints a scenario that compiles, and that claims what exploring finds.
 
-use holdfast_check::explore::{AnyCluster, SearchOptions, Sought};
-use holdfast_check::verdict::{Judgement, Statement, Status};
 use holdfast_models::cluster::script::{client, write};
-use holdfast_models::cluster::{Cluster, Environment, FaultBudget, Section, scenarios};
+use holdfast_models::cluster::{Environment, FaultBudget, Section, scenarios};
 use holdfast_models::single_leader::properties::NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 use holdfast_models::single_leader::witnesses::AN_UPDATE_IS_ACKNOWLEDGED;
 use holdfast_models::single_leader::{AckRule, Election, SingleLeader};
 
 use crate::support::binary::check;
-use crate::support::supervised::supervised;
+use crate::support::supervised::assert_as_claimed;
 
 mod table {
     use super::*;
@@ -42,11 +40,5 @@ fn a_saved_question_is_a_scenario_that_finds_the_same() {
     assert_eq!((asked.code, asked.err.as_str()), (1, ""), "{}", asked.out);
     assert!(include_str!("saved.rs").contains(&asked.out), "{}", asked.out);
 
-    let scenario = table::SECTION.scenarios[0].erased();
-    let cluster = AnyCluster(Cluster::new(&scenario));
-    let explored =
-        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket));
-    let claims = scenario.verdicts.iter();
-    let claims = claims.map(|(property, claimed)| (Statement::of(property), Some(*claimed)));
-    assert_eq!(Judgement::new(explored, claims).status(), Status::Fine);
+    assert_as_claimed(&table::SECTION.scenarios[0]);
 }

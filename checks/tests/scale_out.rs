@@ -2,9 +2,7 @@
 
 use std::fs;
 use std::io::Read;
-use std::path::PathBuf;
 use std::process::{Child, Stdio};
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -18,16 +16,13 @@ const LONGEST: Duration = Duration::from_mins(5);
 
 /// A temporary file of hosts.
 struct Hosts {
-    file: PathBuf,
+    file: tempfile::NamedTempFile,
     _ports: Vec<Reserved>,
 }
 
 impl Hosts {
     fn write(text: &str) -> Self {
-        static NEXT: AtomicUsize = AtomicUsize::new(0);
-        let number = NEXT.fetch_add(1, Ordering::Relaxed);
-        let name = format!("holdfast-hosts-{}-{number}", std::process::id());
-        let file = std::env::temp_dir().join(name);
+        let file = tempfile::NamedTempFile::new().expect("a temporary file");
         fs::write(&file, text).expect("there is room for a small file");
         Self { file, _ports: Vec::new() }
     }
@@ -42,13 +37,7 @@ impl Hosts {
     }
 
     fn file(&self) -> &str {
-        self.file.to_str().expect("the name is ASCII")
-    }
-}
-
-impl Drop for Hosts {
-    fn drop(&mut self) {
-        let _ = fs::remove_file(&self.file);
+        self.file.path().to_str().expect("the name is ASCII")
     }
 }
 
@@ -198,8 +187,7 @@ fn the_time_limit_truncates_all_processes() {
     };
     let running = [start(0, "1m"), start(1, "2500ms")];
     for (ran, _) in running.map(Running::end) {
-        assert_eq!(ran.code, 3, "{}{}", ran.out, ran.err);
-        assert!(ran.out.contains("out of time"), "{}{}", ran.out, ran.err);
+        ran.assert_prints(3, "out of time");
     }
 }
 

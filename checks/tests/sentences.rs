@@ -1,13 +1,12 @@
 //! Tests that properties cover all that their sentences say: a known bug violates them with other
 //! requests than its scenario has, too.
 
-use holdfast_check::explore::{SearchOptions, Sought};
 use holdfast_models::cluster::script::{Limited, add, call, client, delete, read, write};
 use holdfast_models::cluster::{Client, Cluster, Directive, Narrate, Section, Stage};
 use holdfast_models::multi_leader::locking;
 use holdfast_models::single_leader;
 
-use crate::support::supervised::{erased, supervised};
+use crate::support::supervised::{erased, nearest};
 
 fn is_violated<P: Narrate>(
     sections: &[Section<P>],
@@ -17,11 +16,7 @@ fn is_violated<P: Narrate>(
     let found = sections.iter().flat_map(|it| it.scenarios).find(|it| it.name == scenario);
     let mut cluster = Cluster { clients, ..Cluster::new(found.expect(scenario)) };
     cluster.properties.retain(|it| it.name == property);
-    supervised(|ticket| {
-        erased(&cluster).explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
-    })
-    .traces[0]
-        .is_some()
+    nearest(&erased(&cluster), 0).traces[0].is_some()
 }
 
 #[test]

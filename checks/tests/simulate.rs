@@ -1,6 +1,6 @@
 //! Tests of `check simulate`: random walks, reproducible by their seed.
 
-use crate::support::binary::check;
+use crate::support::binary::{assert_contains, check};
 
 #[test]
 fn a_walk_finds_a_known_violation_and_is_shortened_to_the_minimum() {
@@ -17,8 +17,7 @@ fn a_walk_finds_a_known_violation_and_is_shortened_to_the_minimum() {
 #[test]
 fn a_run_without_violations_is_no_proof() {
     let walked = check(&["simulate", "--walks", "300", "majority-elects"]);
-    assert_eq!(walked.code, 0, "{}{}", walked.out, walked.err);
-    assert!(walked.out.contains("which proves nothing"), "{}", walked.out);
+    walked.assert_prints(0, "which proves nothing");
     assert!(!walked.out.starts_with("0 walks"), "{}", walked.out);
 }
 
@@ -51,11 +50,7 @@ fn a_violation_becomes_a_scenario_without_faults_that_it_does_not_need() {
 #[test]
 fn a_violation_says_where_its_property_is_promised() {
     let walked = check(&["simulate", "--walks", "300", "asynchronous-failover"]);
-    assert!(
-        walked.out.contains("  Not guaranteed here. It is guaranteed where "),
-        "{}",
-        walked.out
-    );
+    assert_contains(&walked.out, &["  Not guaranteed here. It is guaranteed where "]);
     assert!(walked.out.ends_with(" 0 of them guaranteed\n"), "{}", walked.out);
 }
 

@@ -1,12 +1,11 @@
 //! Tests that measured counts of stale reads agree with the computed probabilities.
 
-use std::path::Path;
-
 use holdfast_check::staleness::{Counted, Staleness, markdown};
 
+use crate::support::files::root;
+
 fn counts() -> Staleness {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let counts = Staleness::read(&root).expect("the file can be read");
+    let counts = Staleness::read(root()).expect("the file can be read");
     counts.expect("stale reads were counted")
 }
 

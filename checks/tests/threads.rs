@@ -1,9 +1,8 @@
 //! Tests that reports do not depend on the number of threads.
 
-use crate::support::supervised::supervised;
+use crate::support::supervised::{nearest, searched};
 use holdfast_check::catalog::{AnyScenario, families, find};
-use holdfast_check::explore::{Exploration, SearchOptions, Sought};
-use holdfast_check::verdict::Judgement;
+use holdfast_check::explore::{Exploration, SearchOptions};
 
 /// Scenarios of several sections, with several kinds of faults and long traces. Most have more
 /// states than Stateright gives to one thread at a time.
@@ -19,13 +18,7 @@ const SCENARIOS: [&str; 6] = [
 const RUNS: [usize; 5] = [2, 1, 2, 3, 2];
 
 fn explored(entry: &AnyScenario, threads: usize) -> Exploration {
-    supervised(|ticket| {
-        entry.cluster.explore(
-            &Sought::Everything,
-            SearchOptions::default().threads(threads),
-            ticket,
-        )
-    })
+    searched(&entry.cluster, SearchOptions::default().threads(threads))
 }
 
 #[test]
@@ -39,8 +32,7 @@ fn reports_of_several_threads_equal_those_of_one() {
         let depth = one.depth.expect("one thread knows how deep it went");
         let states = one.states;
         let verdicts = |exploration| {
-            let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
-            let judgement = Judgement::new(exploration, claims);
+            let judgement = entry.judgement(exploration);
             let found: Vec<_> = judgement.judged.iter().map(|judged| judged.finding).collect();
             (judgement.status(), found)
         };
@@ -62,9 +54,7 @@ fn the_nearest_violation_does_not_depend_on_threads() {
         let entry = find(&families, name).expect("the table has it");
         let everything = explored(entry, 2);
         let property = everything.traces.iter().position(Option::is_some).expect(name);
-        let sought = Sought::Nearest(vec![property]);
-        let nearest =
-            supervised(|ticket| entry.cluster.explore(&sought, SearchOptions::default(), ticket));
+        let nearest = nearest(&entry.cluster, property);
         assert!(nearest.traces[property].is_some(), "{name}");
         assert_eq!(nearest.traces[property], everything.traces[property], "{name}");
         assert!(nearest.states <= everything.states, "{name}");

@@ -89,12 +89,7 @@ fn copy(from: &Path, to: &Path) {
 fn a_changed_step_fails_the_run_until_a_complete_run_accepts_it() {
     let checkout = Checkout::new();
     let same = checkout.check(&["run", "locking:alone"]);
-    assert!(
-        same.code == 0 && same.out.contains("No recorded step changed"),
-        "{}{}",
-        same.out,
-        same.err
-    );
+    same.assert_prints(0, "No recorded step changed");
     checkout.edit("locking.jsonl", r#","arm":["Repeat"]"#, "");
     checkout.edit("locking.encoding.jsonl", r#""bytes":""#, r#""bytes":"ff"#);
     let changed = checkout.check(&["run", "locking:alone", "--accept"]);
@@ -108,12 +103,7 @@ fn a_changed_step_fails_the_run_until_a_complete_run_accepts_it() {
         assert!(changed.out.contains(part), "{part}: {}", changed.out);
     }
     let accepted = checkout.check(&["run", "locking", "--accept"]);
-    assert!(
-        accepted.code == 0 && accepted.out.contains("1 cases changed, and 0 are new"),
-        "{}{}",
-        accepted.out,
-        accepted.err
-    );
+    accepted.assert_prints(0, "1 cases changed, and 0 are new");
     for name in ["locking.jsonl", "locking.encoding.jsonl"] {
         assert!(
             text(&checkout.file(name)) == text(&root().join(FOLDER).join(name)),
@@ -201,6 +191,6 @@ fn the_runner_passes_a_right_replica_and_names_the_rule_that_a_wrong_one_breaks(
         assert_eq!(right.code, 0, "{}{}", right.out, right.err);
     }
     let wrong = run("First page", "forgetful");
-    assert!(wrong.code == 1 && wrong.out.contains("'2.5'"), "{}{}", wrong.out, wrong.err);
+    wrong.assert_prints(1, "'2.5'");
     assert_eq!(run("No such section", "").code, 1);
 }

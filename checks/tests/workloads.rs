@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use holdfast_check::catalog::variant::Variant;
 use holdfast_check::catalog::{families, find};
-use holdfast_check::explore::{AnyCluster, Reductions, SearchOptions, Sought};
+use holdfast_check::explore::{AnyCluster, Reductions, SearchOptions};
 use holdfast_cluster::consistency::History;
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::script::{client, one_of};
@@ -12,7 +12,7 @@ use holdfast_cluster::{Ask, Client, Cluster, Custom, Directive, NetworkKind, Sta
 use holdfast_scenarios::workloads::Depth;
 
 use crate::support::binary::check;
-use crate::support::supervised::{assert_agrees_with_stateright, supervised};
+use crate::support::supervised::{assert_agrees_with_stateright, searched};
 
 /// All reachable states, found by the model alone.
 pub(crate) fn reachable(cluster: &Cluster<Erased>) -> HashSet<State<Erased>> {
@@ -75,7 +75,7 @@ fn the_search_finds_the_states_of_redirected_requests_on_each_network() {
         let mut cluster = AnyCluster(reads_at_a_follower(true));
         cluster.0.environment.network = network;
         let options = SearchOptions::with(Reductions::None);
-        let found = supervised(|ticket| cluster.explore(&Sought::Everything, options, ticket));
+        let found = searched(&cluster, options);
         assert_eq!(found.states, reachable(&cluster.0).len(), "{network:?}");
     }
 }

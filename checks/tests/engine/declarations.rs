@@ -1,14 +1,12 @@
 //! Tests that a wrong `is_obsolete` and a wrong symmetry are detected, even if they show in only
 //! one step.
 
-use std::sync::Arc;
-
-use holdfast_check::explore::{End, Exploration, Merging, Reductions, SearchOptions, Sought};
+use holdfast_check::explore::{End, Exploration, Merging, Reductions, SearchOptions};
 use holdfast_models::cluster::{Cluster, Environment, Narrate, Property, narrate};
 use holdfast_models::protocol::{Effects, Input, Protocol, Purpose, Renamer};
 use holdfast_models::vocabulary::{Rename, Renaming, ReplicaId, Timestamp};
 
-use crate::support::supervised::{erased, supervised};
+use crate::support::supervised::{cluster_of, erased, searched};
 
 /// Replica 0 sends numbers to two followers. No replica has a disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -104,26 +102,14 @@ impl Rename for Numbers {
 
 fn cluster(protocol: Numbers, environment: Environment) -> Cluster<Numbers> {
     let properties = vec![Property::OBSOLETE_MESSAGES_ARE_IGNORED];
-    Cluster {
-        protocol,
-        environment: environment.alike(&[1, 2]),
-        clients: &[],
-        properties,
-        stop: Arc::default(),
-    }
+    cluster_of(protocol, environment.alike(&[1, 2]), &[], properties)
 }
 
 /// The searches with symmetry reduction, with and without merging and threads.
 fn searches(cluster: &Cluster<Numbers>) -> [Exploration; 3] {
     [(Reductions::Symmetry, 1), (Reductions::Symmetry, 3), (Reductions::Merging(Merging::EAGER), 1)]
         .map(|(reductions, threads)| {
-            supervised(|ticket| {
-                erased(cluster).explore(
-                    &Sought::Everything,
-                    SearchOptions::with(reductions).threads(threads),
-                    ticket,
-                )
-            })
+            searched(&erased(cluster), SearchOptions::with(reductions).threads(threads))
         })
 }
 
@@ -131,9 +117,7 @@ fn searches(cluster: &Cluster<Numbers>) -> [Exploration; 3] {
 /// to agree on that run.
 fn steps_to_an_effect(protocol: Numbers, environment: Environment) -> Option<usize> {
     let cluster = cluster(protocol, environment);
-    let whole = supervised(|ticket| {
-        erased(&cluster).explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
-    });
+    let whole = searched(&erased(&cluster), SearchOptions::with(Reductions::None));
     for found in searches(&cluster) {
         assert!(matches!(found.end, End::Exhausted), "{:?}", found.end);
         assert_eq!(found.traces, whole.traces);
@@ -176,13 +160,7 @@ fn one_asymmetric_step_is_detected_at_either_replica() {
     for faulty in 0..3 {
         let cluster = cluster(Numbers::Rounds { faulty }, ONCE);
         for threads in [1, 3] {
-            let found = supervised(|ticket| {
-                erased(&cluster).explore(
-                    &Sought::Everything,
-                    SearchOptions::default().threads(threads),
-                    ticket,
-                )
-            });
+            let found = searched(&erased(&cluster), SearchOptions::default().threads(threads));
             let is_refused =
                 matches!(&found.end, End::Panicked { message, .. } if message.contains("symmetry"));
             assert_eq!(is_refused, faulty != 0, "{faulty}");

@@ -1,6 +1,5 @@
 //! Tests that a search ends with a true result, whatever goes wrong on the way.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use holdfast_check::explore::{Cause, End, Engine, Exploration, SearchOptions, Sought};
@@ -13,7 +12,7 @@ use holdfast_models::protocol::Purpose;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::tiny::{Event, Tiny, Turn};
-use crate::support::supervised::{erased, supervised};
+use crate::support::supervised::{cluster_of, erased, searched, supervised};
 
 const ONE_WRITE: &[Client] = &[client(&[write("x", "1", 0)])];
 const ONCE: Environment = Environment::CALM.arriving_once();
@@ -26,23 +25,14 @@ fn cluster(
     properties: &[Property<Tiny>],
 ) -> Cluster<Tiny> {
     let protocol = Tiny { handler, is_buggy: true, has_notices: false };
-    let properties = properties.to_vec();
-    Cluster { protocol, environment, clients: ONE_WRITE, properties, stop: Arc::default() }
+    cluster_of(protocol, environment, ONE_WRITE, properties.to_vec())
 }
 
 /// The results of Holdfast's search and of Stateright's.
 fn both(cluster: &Cluster<Tiny>) -> [Exploration; 2] {
     [
-        supervised(|ticket| {
-            erased(cluster).explore(&Sought::Everything, SearchOptions::default(), ticket)
-        }),
-        supervised(|ticket| {
-            erased(cluster).explore(
-                &Sought::Everything,
-                SearchOptions::by(Engine::Stateright),
-                ticket,
-            )
-        }),
+        searched(&erased(cluster), SearchOptions::default()),
+        searched(&erased(cluster), SearchOptions::by(Engine::Stateright)),
     ]
 }
 
@@ -78,9 +68,7 @@ fn a_violation_that_cannot_be_repeated_is_an_error() {
     let draws = |turn: &mut Turn<'_>, _| _ = turn.add(BOOTS.fetch_add(1, Ordering::Relaxed));
     let idle = Cluster { clients: &[], ..cluster(draws, ONCE, &[EMPTY]) };
     assert!(idle.problem_at_start().is_some_and(|it| it.contains("not deterministic")));
-    let found = supervised(|ticket| {
-        erased(&idle).explore(&Sought::Everything, SearchOptions::default(), ticket)
-    });
+    let found = searched(&erased(&idle), SearchOptions::default());
     assert!(
         matches!(found.end, End::Panicked { message, .. } if message.contains("not deterministic"))
     );

@@ -4,20 +4,16 @@
 //! behaviour that the model lacks. Here each behaviour has a bug that needs it. Every search has to
 //! find that bug, and none may find one without the behaviour or in the corrected protocol.
 
-use std::sync::Arc;
-
-use holdfast_check::explore::{End, Engine, Merging, Reductions, SearchOptions, Sought};
+use holdfast_check::explore::{End, Engine, Merging, Reductions, SearchOptions};
 use holdfast_models::cluster::NetworkKind::{AtMostOnce, Datagram, Fifo};
 use holdfast_models::cluster::script::{client, write};
-use holdfast_models::cluster::{
-    Client, Cluster, CrashPoints, Environment, NetworkKind, Property, View,
-};
+use holdfast_models::cluster::{Client, CrashPoints, Environment, NetworkKind, Property, View};
 use holdfast_models::protocol::Purpose::{Progress, Suspicion};
 use holdfast_models::protocol::SyncPolicy::{BeforeRelease, Lazy};
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::tiny::{Event, RECOVERING, Tiny, Turn};
-use crate::support::supervised::{erased, supervised};
+use crate::support::supervised::{cluster_of, erased, searched, supervised};
 
 const CALM: Environment = Environment::CALM;
 /// Only the first replica fails.
@@ -66,20 +62,13 @@ impl Bug {
     fn shows(self, is_buggy: bool, environment: Environment) -> bool {
         let Self { handler, has_notices, property, clients } = self;
         let (protocol, properties) = (Tiny { handler, is_buggy, has_notices }, vec![property]);
-        let cluster = Cluster { protocol, environment, clients, properties, stop: Arc::default() };
-        let all = &Sought::Everything;
+        let cluster = cluster_of(protocol, environment, clients, properties);
         let mut searches =
             [Reductions::None, Reductions::USUAL, Reductions::Merging(Merging::EAGER)]
-                .map(|it| {
-                    supervised(|ticket| {
-                        erased(&cluster).explore(all, SearchOptions::with(it), ticket)
-                    })
-                })
+                .map(|it| searched(&erased(&cluster), SearchOptions::with(it)))
                 .to_vec();
         if !property.is_liveness() {
-            searches.push(supervised(|ticket| {
-                erased(&cluster).explore(all, SearchOptions::by(Engine::Stateright), ticket)
-            }));
+            searches.push(searched(&erased(&cluster), SearchOptions::by(Engine::Stateright)));
         }
         let steps = searches[0].traces[0].as_ref().map(|it| it.steps());
         for found in searches {
@@ -351,22 +340,10 @@ fn a_crash_loses_messages_for_good() {
         let never_repeats = Bug::new(property, never_repeats_after_a_restart);
         never_repeats.needs(FIRST.with_crashes(1), CALM, EVERY_NETWORK);
     }
-    let bug = Bug::new(in_a_step, never_repeats_after_a_restart);
-    let cluster = |environment| Cluster {
-        protocol: Tiny { handler: bug.handler, is_buggy: true, has_notices: false },
-        environment,
-        clients: ONE_WRITE,
-        properties: vec![in_a_step],
-        stop: Arc::default(),
-    };
+    let tiny = Tiny { handler: never_repeats_after_a_restart, is_buggy: true, has_notices: false };
+    let cluster = |environment| cluster_of(tiny, environment, ONE_WRITE, vec![in_a_step]);
     for (environment, is_violated) in [(FIRST.with_crashes(1), true), (CALM, false)] {
-        let found = supervised(|ticket| {
-            erased(&cluster(environment)).explore(
-                &Sought::Everything,
-                SearchOptions::default(),
-                ticket,
-            )
-        });
+        let found = searched(&erased(&cluster(environment)), SearchOptions::default());
         assert_eq!(found.traces[0].is_some(), is_violated);
     }
 }

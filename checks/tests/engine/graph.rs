@@ -1,11 +1,11 @@
 //! A graph as a protocol: one replica, whose state is a node, with a timer for each edge label.
 
-use std::sync::Arc;
-
 use holdfast_models::cluster::{Cluster, Environment, FaultBudget, Narrate, Property};
 use holdfast_models::protocol::{Effects, Input, Protocol, Purpose};
 use holdfast_models::vocabulary::{ReplicaId, Timestamp};
 use proptest::prelude::*;
+
+use crate::support::supervised::cluster_of;
 
 /// For each node and each label, the target of the edge. An edge to the same node is absent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -36,10 +36,6 @@ impl Protocol for Graph {
         0
     }
 
-    fn is_obsolete(&self, _: &u8, _: ReplicaId, _: &u8) -> bool {
-        false
-    }
-
     fn step(
         &self,
         _: ReplicaId,
@@ -59,21 +55,6 @@ impl Protocol for Graph {
 }
 
 impl Narrate for Graph {
-    const MESSAGE_KINDS: &'static [&'static str] = &["message"];
-    const TIMER_KINDS: &'static [&'static str] = &["timer"];
-
-    fn message_kind(_: &u8) -> &'static str {
-        "message"
-    }
-
-    fn timer_kind(_: u8) -> &'static str {
-        "timer"
-    }
-
-    fn message(message: &u8) -> String {
-        message.to_string()
-    }
-
     fn timeout(label: u8) -> String {
         format!("follows {label}")
     }
@@ -88,13 +69,7 @@ impl Graph {
     pub(crate) fn cluster(self, properties: Vec<Property<Self>>) -> Cluster<Self> {
         let unlimited = FaultBudget::UNLIMITED;
         let faults = FaultBudget { repeats: unlimited, suspicions: unlimited, ..FaultBudget::NONE };
-        Cluster {
-            protocol: self,
-            environment: Environment { faults, ..Environment::CALM },
-            clients: &[],
-            properties,
-            stop: Arc::default(),
-        }
+        cluster_of(self, Environment { faults, ..Environment::CALM }, &[], properties)
     }
 
     fn is_good(&self, node: u8) -> bool {

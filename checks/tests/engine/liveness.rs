@@ -11,7 +11,7 @@ use super::graph::{Graph, RECOVERS, SETTLES, graphs};
 use super::random::clusters;
 use super::table::Table;
 use crate::support::sample::part;
-use crate::support::supervised::{erased, supervised};
+use crate::support::supervised::{erased, searched, supervised};
 use holdfast_check::explore::{
     AnyCluster, Cause, End, Exploration, SearchOptions, Sought, Then, Trace, silently,
 };
@@ -19,9 +19,7 @@ use holdfast_check::report::steps;
 use holdfast_check::verdict::{Finding, Kind};
 
 fn explored(cluster: &AnyCluster, threads: usize) -> Exploration {
-    supervised(|ticket| {
-        cluster.explore(&Sought::Everything, SearchOptions::default().threads(threads), ticket)
-    })
+    searched(cluster, SearchOptions::default().threads(threads))
 }
 
 /// The violation in a graph without faults: the length of the path to it, and its continuation.

@@ -5,9 +5,7 @@ use std::cell::RefCell;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use holdfast_check::catalog::AnyScenario;
-use holdfast_check::explore::{
-    AnyCluster, End, Exploration, Merging, Reductions, SearchOptions, Sought,
-};
+use holdfast_check::explore::{AnyCluster, End, Exploration, Merging, Reductions, SearchOptions};
 use holdfast_models::cluster::{Cluster, Narrate, NetworkKind, Property, Section, Symmetry, View};
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 use holdfast_models::{leaderless, sharded, single_leader};
@@ -17,16 +15,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::random::{clusters, naive};
 use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::{least, part, takes_the_slowest};
-use crate::support::supervised::{erased, supervised};
+use crate::support::supervised::{erased, searched};
 
 fn merged(cluster: &AnyCluster, when: Merging, threads: usize) -> Exploration {
-    supervised(|ticket| {
-        cluster.explore(
-            &Sought::Everything,
-            SearchOptions::with(Reductions::Merging(when)).threads(threads),
-            ticket,
-        )
-    })
+    searched(cluster, SearchOptions::with(Reductions::Merging(when)).threads(threads))
 }
 
 /// The scenarios to compare: the smallest that are forced to merge and the smallest that are not,
@@ -110,13 +102,7 @@ fn missed_cores<P: Narrate>(mut cluster: Cluster<P>, when: Merging) -> Option<us
     cluster.environment.symmetry = Symmetry::NONE;
     let (is_merged, reached) = (merged(&erased(&cluster), when, 1).is_merged, CORES.take());
     is_merged.then(|| {
-        supervised(|ticket| {
-            erased(&cluster).explore(
-                &Sought::Everything,
-                SearchOptions::with(Reductions::None),
-                ticket,
-            )
-        });
+        searched(&erased(&cluster), SearchOptions::with(Reductions::None));
         let real = CORES.take();
         assert!(!real.is_empty(), "the search judges on another thread");
         real.difference(&reached).count()
@@ -160,7 +146,7 @@ proptest! {
         let at_rest = ["rest-is-at-one", "none-rests-at-two", "all-is-quiet"];
         cluster.properties.retain(|it| reads_quiescence || !at_rest.contains(&it.name));
         let whole = SearchOptions::with(Reductions::None);
-        let full = supervised(|ticket| erased(&cluster).explore(&Sought::Everything, whole, ticket));
+        let full = searched(&erased(&cluster), whole);
         let found = merged(&erased(&cluster), Merging::EAGER, 1);
         prop_assert_eq!(lengths(&found), lengths(&full));
         prop_assert_eq!(std::mem::discriminant(&found.end), std::mem::discriminant(&full.end));

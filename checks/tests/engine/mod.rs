@@ -7,7 +7,7 @@ mod graph;
 mod guided;
 mod liveness;
 mod merging;
-mod random;
+pub(crate) mod random;
 mod reductions;
 mod scenarios;
 mod storage;

@@ -4,20 +4,23 @@ use std::collections::HashSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use holdfast_models::cluster::script::{call, client, write};
+use holdfast_models::cluster::script::{
+    add, call, client, client_with_token, write, write_anywhere,
+};
 use holdfast_models::cluster::{
-    Ask, At, Client, Cluster, CrashPoints, Directive, Environment, FaultBudget, Handled, Heard,
-    Links, NetworkKind, Property, Session, Stability, Stage, Step, demand, then,
+    Ask, Client, Cluster, CrashPoints, Directive, Environment, FaultBudget, Handled, Heard, Links,
+    NetworkKind, Property, Stability, Stage, Step, demand, then,
 };
 use holdfast_models::consistency::Guarantee;
+use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{Operation, ReplicaId, ReplicaSet};
 use proptest::prelude::*;
 use rustc_hash::FxBuildHasher;
 
 use super::table::{Table, tables};
 use crate::support::sample::part;
-use crate::support::supervised::{counting, erased, supervised};
-use holdfast_check::explore::{End, Engine, Exploration, SearchOptions, Sought, silently};
+use crate::support::supervised::{cluster_of, counting, erased, searched};
+use holdfast_check::explore::{End, Engine, Exploration, SearchOptions, silently};
 
 /// Properties with few, many, and conditional dependencies.
 fn properties() -> Vec<Property<Table>> {
@@ -69,25 +72,13 @@ pub(crate) fn symmetric_properties() -> Vec<Property<Table>> {
 }
 
 pub(crate) const SCRIPTS: [&[Client]; 4] = [
-    &[Client { session: Session::Plain, script: &[Step::Ask(Ask::Write("x", "1"), At::Any)] }],
+    &[client(&[write_anywhere("x", "1")])],
     &[
-        Client {
-            session: Session::WithToken,
-            script: &[Step::Ask(Ask::Write("x", "1"), At::Replica(0)), Step::Tell(1)],
-        },
-        Client {
-            session: Session::WithToken,
-            script: &[Step::HearFrom(0), Step::Ask(Ask::Write("x", "2"), At::Replica(1))],
-        },
+        client_with_token(&[write("x", "1", 0), Step::Tell(1)]),
+        client_with_token(&[Step::HearFrom(0), write("x", "2", 1)]),
     ],
-    &[
-        Client { session: Session::Plain, script: &[Step::Ask(Ask::Write("x", "1"), At::Any)] },
-        Client { session: Session::Plain, script: &[Step::Ask(Ask::Add("y", 1), At::Replica(1))] },
-    ],
-    &[
-        Client { session: Session::Plain, script: &[Step::Ask(Ask::Write("x", "1"), At::Any)] },
-        Client { session: Session::Plain, script: &[Step::Ask(Ask::Write("x", "2"), At::Any)] },
-    ],
+    &[client(&[write_anywhere("x", "1")]), client(&[add("y", 1, 1)])],
+    &[client(&[write_anywhere("x", "1")]), client(&[write_anywhere("x", "2")])],
 ];
 
 /// The scripts that name replicas or clients, and so allow no symmetry.
@@ -142,12 +133,11 @@ pub(crate) fn faults() -> impl Strategy<Value = FaultBudget> {
     })
 }
 
+pub(crate) fn networks() -> impl Strategy<Value = NetworkKind> {
+    prop_oneof![Just(NetworkKind::Datagram), Just(NetworkKind::AtMostOnce), Just(NetworkKind::Fifo)]
+}
+
 fn worlds() -> impl Strategy<Value = Environment> {
-    let network = prop_oneof![
-        Just(NetworkKind::Datagram),
-        Just(NetworkKind::AtMostOnce),
-        Just(NetworkKind::Fifo)
-    ];
     let crash_points =
         prop_oneof![Just(CrashPoints::BetweenSteps), Just(CrashPoints::BetweenEffects)];
     let links = || prop_oneof![Just(Links::NONE), Just(Links::of(&[(0, 1)]))];
@@ -157,7 +147,7 @@ fn worlds() -> impl Strategy<Value = Environment> {
         .prop_map(|(ticks, timeouts, is_hasty)| Stability { ticks, timeouts, is_hasty });
     let stability = prop_oneof![2 => Just(Stability::NONE), 1 => stable];
     let (flags, replicas) = (any::<[bool; 2]>(), (few(), few()));
-    (network, faults(), crash_points, flags, clocks, links(), replicas, stability).prop_map(
+    (networks(), faults(), crash_points, flags, clocks, links(), replicas, stability).prop_map(
         |(network, faults, crash_points, flags, clocks, cut, (down, spared), stability)| {
             Environment {
                 network,
@@ -181,15 +171,10 @@ fn worlds() -> impl Strategy<Value = Environment> {
 pub(crate) fn clusters() -> impl Strategy<Value = Cluster<Table>> {
     let scripts = prop::sample::select([&SCRIPTS[..], &ASYMMETRIC_SCRIPTS].concat());
     (tables(), worlds(), scripts, 0..2 * REFINEMENTS.len()).prop_map(
-        |(protocol, environment, clients, refinement)| Cluster {
-            protocol,
-            environment,
-            clients,
-            properties: properties()
-                .into_iter()
-                .chain(REFINEMENTS.get(refinement).copied())
-                .collect(),
-            stop: Arc::default(),
+        |(protocol, environment, clients, refinement)| {
+            let mut properties = properties();
+            properties.extend(REFINEMENTS.get(refinement).copied());
+            cluster_of(protocol, environment, clients, properties)
         },
     )
 }
@@ -197,17 +182,17 @@ pub(crate) fn clusters() -> impl Strategy<Value = Cluster<Table>> {
 /// The result of a search.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Explored {
-    states: usize,
-    depth: usize,
+    pub(crate) states: usize,
+    pub(crate) depth: usize,
     generated: usize,
     /// For each property, the depth of its violation or witness.
-    found: Vec<Option<usize>>,
+    pub(crate) found: Vec<Option<usize>>,
     /// The depth of a panic.
     panicked: Option<usize>,
 }
 
 /// A search that stores and compares whole states. `None` if there are more than `limit`.
-pub(crate) fn naive(cluster: &Cluster<Table>, limit: usize) -> Option<Explored> {
+pub(crate) fn naive<P: Protocol>(cluster: &Cluster<P>, limit: usize) -> Option<Explored> {
     let first = Arc::new(cluster.initial_state());
     let mut seen = HashSet::with_hasher(FxBuildHasher);
     seen.insert(first.clone());
@@ -250,15 +235,12 @@ pub(crate) fn naive(cluster: &Cluster<Table>, limit: usize) -> Option<Explored> 
 }
 
 fn by_engine(cluster: &Cluster<Table>) -> Explored {
-    explored(&supervised(|ticket| counting(&erased(cluster), 1, ticket)))
+    explored(&counting(&erased(cluster), 1))
 }
 
 /// The result of Stateright, which counts the initial state as a step.
 fn by_stateright(cluster: &Cluster<Table>) -> Explored {
-    let sought = Sought::Everything;
-    let explored = explored(&supervised(|ticket| {
-        erased(cluster).explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
-    }));
+    let explored = explored(&searched(&erased(cluster), SearchOptions::by(Engine::Stateright)));
     Explored { generated: explored.generated - 1, ..explored }
 }
 
@@ -311,8 +293,7 @@ proptest! {
         cluster.properties.retain(|_| bits.next() == Some(true));
         let expected = silently(|| naive(&cluster, 3_000));
         prop_assume!(expected.is_some());
-        let (sought, options) = (Sought::Everything, SearchOptions::default());
-        let found = explored(&supervised(|ticket| erased(&cluster).explore(&sought, options, ticket)));
+        let found = explored(&searched(&erased(&cluster), SearchOptions::default()));
         prop_assert_eq!(Some(found.found), expected.map(|it| it.found));
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use holdfast_check::explore::{End, Exploration, SearchOptions, Sought};
+use holdfast_check::explore::{End, Exploration, SearchOptions};
 use holdfast_models::cluster::{
     Cluster, CrashPoints, Narrate, Property, Scenario, Section, Symmetry,
 };
@@ -12,7 +12,7 @@ use holdfast_models::{leaderless, sharded, single_leader};
 
 use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::least;
-use crate::support::supervised::{erased, supervised};
+use crate::support::supervised::{erased, searched};
 
 /// Without reductions, larger scenarios have millions of states.
 const SMALL: usize = 2_000;
@@ -50,13 +50,7 @@ fn compare<P: Narrate>(
         if !in_full(&mut cluster) {
             continue;
         }
-        let full = supervised(|ticket| {
-            erased(&cluster).explore(
-                &Sought::Everything,
-                SearchOptions::default().threads(2),
-                ticket,
-            )
-        });
+        let full = searched(&erased(&cluster), SearchOptions::default().threads(2));
         assert!(matches!(full.end, End::Exhausted), "{}: {:?}", scenario.name, full.end);
         for ((property, reduced), full) in
             cluster.properties.iter().zip(&reduced.traces).zip(&full.traces)

@@ -1,26 +1,19 @@
 //! Tests of quick scenarios against Stateright.
 
 use std::cmp::Reverse;
-use std::num::NonZero;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 use std::time::Duration;
 
 use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::least;
-use crate::support::supervised::{supervised, supervised_for};
+use crate::support::supervised::{searched, supervised_for};
 use holdfast_check::catalog::AnyScenario;
-use holdfast_check::explore::{End, Engine, Exploration, Reductions, SearchOptions, Sought};
+use holdfast_check::explore::{
+    End, Engine, Exploration, Reductions, SearchOptions, Sought, cores, on_threads,
+};
 use holdfast_check::verdict::Kind;
 
 fn explored(entry: &AnyScenario, threads: usize) -> Exploration {
-    supervised(|ticket| {
-        entry.cluster.explore(
-            &Sought::Everything,
-            SearchOptions::with(Reductions::None).threads(threads),
-            ticket,
-        )
-    })
+    searched(&entry.cluster, SearchOptions::with(Reductions::None).threads(threads))
 }
 
 fn paths(exploration: &Exploration) -> Vec<Option<&[usize]>> {
@@ -71,17 +64,7 @@ fn larger_scenarios_are_explored_as_stateright_explores_them() {
 
 fn compare_all(scenarios: Vec<&AnyScenario>) {
     assert!(scenarios.len() > least(30, ONE_IN), "only {} scenarios", scenarios.len());
-    let next = AtomicUsize::new(0);
-    let cores = thread::available_parallelism().map_or(1, NonZero::get);
-    thread::scope(|scope| {
-        for _ in 0..cores {
-            scope.spawn(|| {
-                while let Some(entry) = scenarios.get(next.fetch_add(1, Ordering::Relaxed)) {
-                    compare(entry, &explored(entry, 1));
-                }
-            });
-        }
-    });
+    on_threads(&scenarios, cores(), |entry| compare(entry, &explored(entry, 1)));
 }
 
 #[test]

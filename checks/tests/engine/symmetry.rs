@@ -1,7 +1,6 @@
 //! Tests of symmetry reduction against searches of all states.
 
 use std::cell::Cell;
-use std::sync::Arc;
 
 use holdfast_check::catalog::{AnyScenario, Family, entries, families};
 use holdfast_check::explore::{
@@ -9,7 +8,7 @@ use holdfast_check::explore::{
 };
 use holdfast_check::verdict::{Kind, Statement};
 use holdfast_models::cluster::{
-    Cluster, CrashPoints, Environment, FaultBudget, NetworkKind, Property, Symmetry, Tier,
+    Cluster, CrashPoints, Environment, FaultBudget, Property, Symmetry, Tier,
 };
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::single_leader::scenarios::SECTIONS;
@@ -21,22 +20,12 @@ use super::random::{self, explored, naive, symmetric_properties};
 use super::table::{Table, tables};
 use crate::support::quick::of_size;
 use crate::support::sample::part;
-use crate::support::supervised::{counting, erased, supervised};
+use crate::support::supervised::{cluster_of, counting, erased, nearest, searched, supervised};
 
 /// The number of states from which a full search takes seconds.
 const LARGE: usize = 20_000;
 /// The number of states from which the full search is skipped.
 const TOO_MANY: usize = 12_000_000;
-
-fn reduced(entry: &AnyScenario, threads: usize) -> Exploration {
-    supervised(|ticket| counting(&entry.cluster, threads, ticket))
-}
-
-fn whole(entry: &AnyScenario) -> Exploration {
-    supervised(|ticket| {
-        entry.cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
-    })
-}
 
 fn lengths(exploration: &Exploration) -> Vec<Option<usize>> {
     let traces = exploration.traces.iter();
@@ -56,7 +45,7 @@ fn declaring(tier: Tier, families: &[Family]) -> Vec<&AnyScenario> {
 
 /// Checks that both searches have the same results, and prints how many states were saved.
 fn compare(entry: &AnyScenario, reduced: &Exploration) {
-    let whole = whole(entry);
+    let whole = searched(&entry.cluster, SearchOptions::with(Reductions::None));
     assert!(matches!(reduced.end, End::Exhausted), "{}: {:?}", entry.name, reduced.end);
     assert!(matches!(whole.end, End::Exhausted), "{}: {:?}", entry.name, whole.end);
     let orbits = reduced.orbits.expect("one state stands for many");
@@ -92,7 +81,7 @@ fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
     let is_declared =
         |(entry, _): &(&AnyScenario, _)| declaring.iter().any(|other| other.name == entry.name);
     let small = of_size(0..LARGE).filter(is_declared);
-    let compared = small.map(|(entry, _)| compare(entry, &reduced(entry, 1))).count();
+    let compared = small.map(|(entry, _)| compare(entry, &counting(&entry.cluster, 1))).count();
     assert!(compared > 20, "only {compared} small scenarios declare a symmetry");
 }
 
@@ -115,7 +104,7 @@ fn looking_at_one_of_each_orbit_changes_nothing_where_there_are_many() {
     let families = families();
     for tier in [Tier::Quick, Tier::Thorough] {
         for entry in declaring(tier, &families) {
-            let reduced = reduced(entry, 1);
+            let reduced = counting(&entry.cluster, 1);
             if reduced.states < TOO_MANY {
                 compare(entry, &reduced);
             }
@@ -130,7 +119,7 @@ fn the_number_of_threads_changes_neither_orbits_nor_traces() {
     for (entry, _) in
         of_size(20_000..100_000).filter(|(_, found)| found.orbits.is_some()).step_by(3)
     {
-        let (alone, together) = (reduced(entry, 1), reduced(entry, 3));
+        let (alone, together) = (counting(&entry.cluster, 1), counting(&entry.cluster, 3));
         assert_eq!(together.states, alone.states, "{}", entry.name);
         assert_eq!(together.orbits, alone.orbits, "{}", entry.name);
         assert_eq!(together.coverage, alone.coverage, "{}", entry.name);
@@ -203,11 +192,7 @@ fn a_symmetry_that_the_scenario_itself_contradicts_is_refused() {
 fn a_refused_symmetry_is_a_finding() {
     let mut cluster = cluster("majority-elects");
     cluster.environment.symmetry.replicas = ReplicaSet::first(2);
-    let End::Panicked { message, .. } = supervised(|ticket| {
-        erased(&cluster).explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
-    })
-    .end
-    else {
+    let End::Panicked { message, .. } = nearest(&erased(&cluster), 0).end else {
         panic!("it was not detected");
     };
     assert!(message.contains("declared interchangeable"), "{message}");
@@ -220,10 +205,8 @@ fn a_property_that_names_a_replica_is_detected() {
     let names_one: Property<SingleLeader> =
         Property::witness("replica-1-is-down", "", |view| view.replica(ReplicaId(1)).is_none());
     cluster.properties = vec![names_one];
-    let End::Panicked { message, trace } = supervised(|ticket| {
-        erased(&cluster).explore(&Sought::Everything, SearchOptions::default(), ticket)
-    })
-    .end
+    let End::Panicked { message, trace } =
+        searched(&erased(&cluster), SearchOptions::default()).end
     else {
         panic!("it was not detected");
     };
@@ -233,11 +216,6 @@ fn a_property_that_names_a_replica_is_detected() {
 
 /// Environments that name no replica.
 fn worlds() -> impl Strategy<Value = Environment> {
-    let network = prop_oneof![
-        Just(NetworkKind::Datagram),
-        Just(NetworkKind::AtMostOnce),
-        Just(NetworkKind::Fifo)
-    ];
     let replicas = prop_oneof![
         Just(ReplicaSet::of(&[1, 2])),
         Just(ReplicaSet::of(&[0, 1])),
@@ -245,7 +223,7 @@ fn worlds() -> impl Strategy<Value = Environment> {
         Just(ReplicaSet::EMPTY)
     ];
     let clocks = (0..2_u64, prop_oneof![Just(-1), Just(1)]);
-    (network, random::faults(), any::<bool>(), clocks, replicas, any::<bool>()).prop_map(
+    (random::networks(), random::faults(), any::<bool>(), clocks, replicas, any::<bool>()).prop_map(
         |(network, faults, forgets, clocks, replicas, clients)| Environment {
             network,
             faults: FaultBudget { partitions: 0, ..faults },
@@ -260,18 +238,9 @@ fn worlds() -> impl Strategy<Value = Environment> {
 
 fn clusters(nameless: bool) -> impl Strategy<Value = Cluster<Table>> {
     (tables(), worlds(), 0..random::SCRIPTS.len()).prop_map(move |(table, environment, script)| {
-        Cluster {
-            protocol: Table { nameless, ..table },
-            environment,
-            clients: random::SCRIPTS[script],
-            properties: symmetric_properties(),
-            stop: Arc::default(),
-        }
+        let (table, clients) = (Table { nameless, ..table }, random::SCRIPTS[script]);
+        cluster_of(table, environment, clients, symmetric_properties())
     })
-}
-
-fn by_engine(cluster: &Cluster<Table>) -> Exploration {
-    supervised(|ticket| counting(&erased(cluster), 1, ticket))
 }
 
 proptest! {
@@ -285,7 +254,7 @@ proptest! {
         prop_assume!(cluster.symmetries().is_ok());
         let expected = silently(|| naive(&cluster, 3_000));
         prop_assume!(expected.is_some());
-        prop_assert_eq!(Some(explored(&by_engine(&cluster))), expected);
+        prop_assert_eq!(Some(explored(&counting(&erased(&cluster), 1))), expected);
     }
 }
 
@@ -303,7 +272,7 @@ fn a_wrong_symmetry_is_reported_or_harmless() {
         prop_assume!(cluster.symmetries().is_ok());
         let expected = silently(|| naive(&cluster, 500));
         prop_assume!(expected.is_some());
-        let found = by_engine(&cluster);
+        let found = counting(&erased(&cluster), 1);
         match &found.end {
             End::Panicked { message, .. }
                 if message.starts_with("the declared symmetry is none") =>

@@ -3,7 +3,7 @@
 use holdfast_models::cluster::Narrate;
 use holdfast_models::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_models::renaming::Renamer;
-use holdfast_models::vocabulary::{Outcome, Refusal, ReplicaId, Reply, Timestamp, Token};
+use holdfast_models::vocabulary::{Outcome, Refusal, ReplicaId, Reply, Timestamp};
 use proptest::prelude::*;
 
 /// A state machine as a table of random rules.
@@ -142,15 +142,7 @@ impl Protocol for Table {
                 effects.reply.extend(rule.answers.map(|is_done| {
                     let refused = Outcome::Refused(Refusal::Unavailable);
                     let outcome = if is_done { Outcome::Done } else { refused };
-                    (
-                        from,
-                        Reply {
-                            request: request.id,
-                            outcome,
-                            token: Token::default(),
-                            context: None,
-                        },
-                    )
+                    (from, Reply::new(request.id, outcome))
                 }));
             }
             Input::Message { from, message } => {

@@ -6,9 +6,11 @@ use proptest::prelude::*;
 
 use super::random::{clusters, of_states_only};
 use crate::support::sample::part;
-use crate::support::supervised::{counting, erased};
+use crate::support::supervised::erased;
 use holdfast_check::catalog::{AnyScenario, entries, families, find};
-use holdfast_check::explore::{AnyCluster, End, Exploration, Supervisor};
+use holdfast_check::explore::{
+    AnyCluster, End, Exploration, Reductions, SearchOptions, Sought, Supervisor,
+};
 use holdfast_check::scale_out::Team;
 use holdfast_check::verdict::Kind;
 
@@ -19,7 +21,8 @@ const MEMORY: u64 = 4 << 30;
 fn alone(cluster: &AnyCluster, time: Duration) -> Option<Exploration> {
     let supervisor = Supervisor::new(MEMORY);
     let ticket = supervisor.watch(time);
-    let exploration = counting(cluster, 1, &ticket);
+    let exploration =
+        cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::Symmetry), &ticket);
     (!ticket.is_stopped()).then(|| of_states_only(exploration))
 }
 

@@ -8,6 +8,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use super::{example, run, type_in};
+use crate::support::binary::assert_contains;
 use crate::support::files::{files, text};
 
 const VIOLATED: &str = "✗ A check is violated: steps-are-right (it does not stay idle).";
@@ -66,9 +67,7 @@ impl Chain {
             ran.out,
             ran.err
         );
-        parts
-            .iter()
-            .for_each(|part| assert!(words.contains(part), "{part} is not in\n{}", ran.out));
+        assert_contains(&words, parts);
         ran.out
     }
 }

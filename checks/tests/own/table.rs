@@ -40,12 +40,7 @@ fn cells_follow_redirects_face_the_workloads_and_say_why_they_are_open() {
     };
 
     let redirected = run_with(&package, &elsewhere("Some(ReplicaId(1))"));
-    assert_eq!(redirected.code, 0, "{}{}", redirected.out, redirected.err);
-    assert!(
-        redirected.out.contains(" synchronous holds holds holds* holds "),
-        "{}",
-        redirected.out
-    );
+    redirected.assert_prints(0, " synchronous holds holds holds* holds ");
 
     let refused = run_with(&package, &elsewhere("None"));
     assert_eq!(refused.code, 3, "{}{}", refused.out, refused.err);

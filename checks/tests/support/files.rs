@@ -40,3 +40,9 @@ pub(crate) fn text(file: &Path) -> String {
 pub(crate) fn name(file: &Path) -> String {
     file.strip_prefix(root()).unwrap_or(file).display().to_string()
 }
+
+/// Asserts that a test has found no `problems`, and lists them otherwise.
+#[track_caller]
+pub(crate) fn assert_none(problems: &[String]) {
+    assert!(problems.is_empty(), "\n{}", problems.join("\n"));
+}

@@ -1,12 +1,11 @@
 //! A protocol that panics on request.
 
-use std::sync::Arc;
-
-use holdfast_models::cluster::{
-    Ask, At, Client, Cluster, Environment, Narrate, Property, Session, Step,
-};
+use holdfast_models::cluster::script::{client, write};
+use holdfast_models::cluster::{Client, Cluster, Environment, Narrate, Property};
 use holdfast_models::protocol::{Effects, Input, Protocol, Purpose};
-use holdfast_models::vocabulary::{Outcome, ReplicaId, Reply, Timestamp, Token};
+use holdfast_models::vocabulary::{Outcome, ReplicaId, Reply, Timestamp};
+
+use super::supervised::cluster_of;
 
 /// Replicas that count the requests and messages that reach them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -89,51 +88,19 @@ impl Protocol for Fragile {
                 );
                 *count = (*count + 1).min(3);
                 effects.send.push((ReplicaId(1 - me.0), ()));
-                let token = Token::default();
-                let reply =
-                    Reply { request: request.id, outcome: Outcome::Done, token, context: None };
-                effects.reply.push((from, reply));
+                effects.reply.push((from, Reply::new(request.id, Outcome::Done)));
             }
             Input::Timeout(()) => {}
         }
     }
 }
 
-impl Narrate for Fragile {
-    const MESSAGE_KINDS: &'static [&'static str] = &["count"];
-    const TIMER_KINDS: &'static [&'static str] = &["nothing"];
+impl Narrate for Fragile {}
 
-    fn message_kind((): &()) -> &'static str {
-        "count"
-    }
-
-    fn timer_kind((): ()) -> &'static str {
-        "nothing"
-    }
-
-    fn message((): &()) -> String {
-        "counts".to_owned()
-    }
-
-    fn timeout((): ()) -> String {
-        "does nothing".to_owned()
-    }
-
-    fn change(&self, _: Option<&u64>, after: &u64) -> Vec<String> {
-        vec![format!("has counted {after}")]
-    }
-}
-
-const CLIENT: Client =
-    Client { session: Session::Plain, script: &[Step::Ask(Ask::Write("x", "1"), At::Replica(0))] };
+const CLIENT: Client = client(&[write("x", "1", 0)]);
 
 /// Two replicas, and two clients that write at the first.
 pub(crate) fn cluster(breaks: Where, properties: Vec<Property<Fragile>>) -> Cluster<Fragile> {
-    Cluster {
-        protocol: Fragile { breaks },
-        environment: Environment { forgets: true, ..Environment::CALM },
-        clients: &[CLIENT, CLIENT],
-        properties,
-        stop: Arc::default(),
-    }
+    let environment = Environment { forgets: true, ..Environment::CALM };
+    cluster_of(Fragile { breaks }, environment, &[CLIENT, CLIENT], properties)
 }

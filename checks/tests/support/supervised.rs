@@ -8,10 +8,22 @@ use holdfast_check::explore::{
     AnyCluster, End, Engine, Exploration, Reductions, SearchOptions, Sought,
 };
 use holdfast_check::explore::{Supervisor, Ticket};
-use holdfast_cluster::{Cluster, Narrate};
+use holdfast_check::verdict::{Judgement, Statement, Status};
+use holdfast_cluster::{Client, Cluster, Environment, Narrate, Property, Scenario};
+use holdfast_contract::protocol::Protocol;
 
 const MEMORY: u64 = 8 << 30;
 const TIME: Duration = Duration::from_mins(5);
+
+/// A cluster that belongs to no scenario.
+pub(crate) fn cluster_of<P: Protocol>(
+    protocol: P,
+    environment: Environment,
+    clients: &'static [Client],
+    properties: Vec<Property<P>>,
+) -> Cluster<P> {
+    Cluster { protocol, environment, clients, properties, stop: Arc::default() }
+}
 
 /// `cluster` in the form that searches take.
 pub(crate) fn erased<P: Narrate>(cluster: &Cluster<P>) -> AnyCluster {
@@ -29,26 +41,40 @@ pub(crate) fn supervised_for<T>(time: Duration, explore: impl FnOnce(&Arc<Ticket
     explore(&supervisor.watch(time))
 }
 
+/// The result of a search of all states.
+pub(crate) fn searched(cluster: &AnyCluster, options: SearchOptions<'_>) -> Exploration {
+    supervised(|ticket| cluster.explore(&Sought::Everything, options, ticket))
+}
+
+/// The result of a search that ends at the nearest violation or witness of `property`.
+pub(crate) fn nearest(cluster: &AnyCluster, property: usize) -> Exploration {
+    let sought = Sought::Nearest(vec![property]);
+    supervised(|ticket| cluster.explore(&sought, SearchOptions::default(), ticket))
+}
+
 /// A complete search that counts the same states as Stateright. `explore` may leave out losses.
-pub(crate) fn counting(cluster: &AnyCluster, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-    cluster.explore(
-        &Sought::Everything,
-        SearchOptions::with(Reductions::Symmetry).threads(threads),
-        ticket,
-    )
+pub(crate) fn counting(cluster: &AnyCluster, threads: usize) -> Exploration {
+    searched(cluster, SearchOptions::with(Reductions::Symmetry).threads(threads))
+}
+
+/// Asserts that a search of `scenario` finds what it claims.
+pub(crate) fn assert_as_claimed<P: Narrate>(scenario: &Scenario<P>) {
+    let scenario = scenario.erased();
+    let explored = searched(&AnyCluster(Cluster::new(&scenario)), SearchOptions::default());
+    let claims = scenario.verdicts.iter();
+    let claims = claims.map(|(property, claimed)| (Statement::of(property), Some(*claimed)));
+    assert_eq!(Judgement::new(explored, claims).status(), Status::Fine);
 }
 
 /// Asserts that the engine finds the states and traces of Stateright's own checker in the scenario
 /// `name`, with one thread and with two.
 pub(crate) fn assert_agrees_with_stateright(name: &str) {
     let families = families();
-    let (world, sought) = (find(&families, name).expect("it is a world"), Sought::Everything);
-    let reference = supervised(|ticket| {
-        world.cluster.explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
-    });
+    let world = find(&families, name).expect("it is a world");
+    let reference = searched(&world.cluster, SearchOptions::by(Engine::Stateright));
     assert!(reference.states > 10, "{name}: {}", reference.states);
     for threads in [1, 2] {
-        let found = supervised(|ticket| counting(&world.cluster, threads, ticket));
+        let found = counting(&world.cluster, threads);
         assert!(matches!(found.end, End::Exhausted), "{name}: {:?}", found.end);
         assert_eq!((found.states, &found.traces), (reference.states, &reference.traces), "{name}");
     }
