@@ -38,9 +38,7 @@ impl Failure {
     /// The exit code with which the process should end.
     #[must_use]
     pub const fn exit_code(&self) -> u8 {
-        match self {
-            Self::Usage(_) | Self::System { .. } | Self::Hangup => WRONG_USAGE,
-        }
+        WRONG_USAGE
     }
 }
 

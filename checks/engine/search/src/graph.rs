@@ -136,14 +136,8 @@ pub fn search_graph<'a>(
 
 impl Searched {
     fn note(&mut self, findings: Findings, visited: &Visited, open: &mut u32) {
-        let path_to = |state| {
-            let row = |index| {
-                let mut row = vec![0; visited.columns()];
-                visited.read(index, &mut row);
-                Row::from(row)
-            };
-            Vec::from_iter(visited.path_to(state).into_iter().map(row))
-        };
+        let path_to =
+            |state| Vec::from_iter(visited.path_to(state).into_iter().map(|it| visited.row(it)));
         self.counts.states = visited.len();
         self.counts.generated += findings.generated;
         for (found, parent, row) in findings.found {

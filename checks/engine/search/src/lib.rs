@@ -53,5 +53,5 @@ pub use step::expand::TICK;
 pub use store::intern::{Answers, Interner};
 pub use store::{bits::ones, cache::Cache};
 pub use symmetry::audit::WRONG as NO_SYMMETRY;
-pub use symmetry::orbit::{Orbits, Representatives};
+pub use symmetry::{orbit::Representatives, renamed::Symmetry};
 pub use together::search_together;

@@ -34,6 +34,14 @@ pub fn silently<T>(explore: impl FnOnce() -> T) -> T {
     explored
 }
 
+/// Runs `work` silently, and catches its panic.
+///
+/// # Errors
+/// The message of the panic.
+pub fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    silently(|| catch_unwind(AssertUnwindSafe(work))).map_err(|payload| message(&*payload))
+}
+
 /// Runs `work` silently. Also returns the file and line of the last panic during it, even if that
 /// panic was caught.
 pub fn locating_panics<T>(work: impl FnOnce() -> T) -> (T, Option<String>) {

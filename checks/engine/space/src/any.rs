@@ -3,7 +3,6 @@
 pub(crate) mod audited;
 
 use std::ops::{Deref, Range};
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use holdfast_cluster::consistency::History;
@@ -13,7 +12,7 @@ use holdfast_cluster::{
 };
 use holdfast_search::error::Failure;
 use holdfast_search::found::{Found, Sought};
-use holdfast_search::silence::{locating_panics, message, silently};
+use holdfast_search::silence::{caught, locating_panics, silently};
 use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 use holdfast_search::{search, search_merging, search_together};
@@ -138,9 +137,7 @@ impl AnyCluster {
         parts.audit_dropped(&mut found, ticket);
         found
     }
-}
 
-impl AnyCluster {
     /// Explores until the goal `sought` is met, no state is left, or the ticket is stopped.
     #[must_use]
     pub fn explore(
@@ -231,9 +228,9 @@ impl AnyCluster {
     /// results between calls.
     #[must_use]
     pub fn walking(&self, most_remembered: usize) -> Walking<'_> {
-        let mut walking = Walks::walking(self.0.clone(), most_remembered);
+        let mut walks = Walks::new(self.0.clone(), most_remembered, Parts::new);
         Box::new(move |seeds, longest, sought, ticket| {
-            audited::walked(self, walking(seeds, longest, sought, ticket))
+            audited::walked(self, walks.take(seeds, longest, sought, ticket))
         })
     }
 
@@ -331,8 +328,8 @@ impl AnyCluster {
     /// `None`.
     #[must_use]
     pub fn judge_history(&self, history: &History) -> Vec<Option<bool>> {
-        let judge = AssertUnwindSafe(|| self.0.judge_history(history));
-        silently(|| catch_unwind(judge)).unwrap_or_else(|_| vec![None; self.0.properties.len()])
+        caught(|| self.0.judge_history(history))
+            .unwrap_or_else(|_| vec![None; self.0.properties.len()])
     }
 
     /// A path with its states as data. `None` if the cluster has no such path, or a property panics
@@ -422,7 +419,7 @@ fn search_again(
 }
 
 fn unless_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {
-    silently(|| catch_unwind(AssertUnwindSafe(work)).ok().flatten())
+    caught(work).ok().flatten()
 }
 
 /// Runs a search and measures its duration. A panic is caught, and reported as the reason why the
@@ -443,11 +440,8 @@ fn explore(
         }
         explored
     };
-    let explored = silently(|| catch_unwind(AssertUnwindSafe(search)));
-    let explored = explored.unwrap_or_else(|payload| Exploration {
-        states: ticket.states(),
-        end: End::Panicked { message: message(&*payload), trace: None },
-        ..Exploration::partial(vec![None; cluster.properties.len()])
-    });
+    let failed =
+        |message| Exploration { states: ticket.states(), ..Exploration::failed(cluster, message) };
+    let explored = caught(search).unwrap_or_else(failed);
     Exploration { time: ticket.elapsed(), ..explored }
 }

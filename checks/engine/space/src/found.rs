@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use holdfast_cluster::{Kind, Narrate, growth};
 use holdfast_contract::vocabulary::ReplicaId;
-use holdfast_search::Orbits;
 use holdfast_search::found::{Found, Then};
 use holdfast_search::storage::Kept;
 use holdfast_search::supervisor::{Cause, Ticket};
+use holdfast_search::{Representatives, Symmetry};
 
 use crate::model::Cluster;
 use crate::parts::Parts;
@@ -72,14 +72,21 @@ impl Exploration {
         }
     }
 
+    /// The result of a search of `cluster` that has failed without a trace.
+    pub(crate) fn failed(cluster: &Cluster, message: String) -> Self {
+        let end = End::Panicked { message, trace: None };
+        Self { end, ..Self::partial(vec![None; cluster.properties.len()]) }
+    }
+
     /// Translates the findings of the search from rows of numbers to traces. The caller measures
     /// the time.
     pub(crate) fn of(parts: &Parts, found: Found, ticket: &Ticket) -> Self {
         let Found { routes, panic, latest, .. } = found;
         let has_path = panic.is_some() || !latest.is_empty() || routes.iter().any(Option::is_some);
-        let orbits = if found.orbits.is_some() && has_path { Orbits::of(parts) } else { None };
+        let symmetry =
+            (found.orbits.is_some() && has_path).then(|| Symmetry::of(parts).ok()?).flatten();
         let mut ways =
-            PathBuilder { parts, representatives: orbits.as_ref().map(Orbits::representatives) };
+            PathBuilder { parts, representatives: symmetry.as_ref().map(Representatives::new) };
         let cluster = &parts.judged;
         let states =
             |id: ReplicaId| (cluster.protocol.title(id), parts.tables.replica_states(id.0.into()));

@@ -1,8 +1,6 @@
 //! The guided search, which looks for a violation in a cluster that is too large to exhaust.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
-use holdfast_search::silence::{message, silently};
+use holdfast_search::silence::caught;
 use holdfast_search::supervisor::Ticket;
 use holdfast_search::walk::Guide;
 pub use holdfast_search::walk::Strategy;
@@ -42,16 +40,13 @@ impl Guided {
         let (mut walked, bits) = (Walked::default(), self.walks.on_the_way(sought));
         let mut open: Vec<_> = sought.iter().copied().filter(|it| bits >> it & 1 == 1).collect();
         while bits != 0 && walked.steps < steps && !ticket.is_stopped() {
-            let turn = AssertUnwindSafe(|| self.guide.turn(self.walks.walker(), bits));
-            let (taken, found) = silently(|| catch_unwind(turn))
-                .unwrap_or_else(|it| panic!("a property panics: {}", message(&*it)));
+            let (taken, found) = caught(|| self.guide.turn(self.walks.walker(), bits))
+                .unwrap_or_else(|why| panic!("a property panics: {why}"));
             walked.steps += taken as u64;
             // Walks drop no obsolete message. If `is_obsolete` is wrong, the cluster cannot repeat
             // a walk, and the search goes on.
             if let Some(walk) = found
-                && let record =
-                    AssertUnwindSafe(|| self.walks.record(walk, self.seed, &mut open, &mut walked))
-                && silently(|| catch_unwind(record)).is_ok()
+                && caught(|| self.walks.record(walk, self.seed, &mut open, &mut walked)).is_ok()
             {
                 break;
             }

@@ -195,7 +195,7 @@ impl Parts {
             has_losses_by_crashes: true,
             answers: Answers::new(),
             questions: Interner::new(),
-            renamed: Renamed::new(),
+            renamed: Renamed::default(),
             local_steps: LocalSteps::default(),
         }
     }

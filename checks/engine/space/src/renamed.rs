@@ -12,6 +12,7 @@ use holdfast_search::{Answers, Interner};
 use crate::model::Envelope;
 
 /// Renamed replica states and messages. Empty without a declared symmetry.
+#[derive(Default)]
 pub(crate) struct Renamed {
     pub(crate) by: OnceLock<(Renamer<Erased>, Vec<Renaming>)>,
     pub(crate) places: Answers,
@@ -26,18 +27,6 @@ pub(crate) struct Renamed {
 }
 
 impl Renamed {
-    pub(crate) fn new() -> Self {
-        Self {
-            by: OnceLock::new(),
-            places: Answers::new(),
-            inboxes: Answers::new(),
-            envelopes: Interner::new(),
-            renamed_envelopes: Answers::new(),
-            symmetric_steps: Answers::new(),
-            asymmetric_nodes: Answers::new(),
-        }
-    }
-
     pub(crate) fn bytes(&self) -> usize {
         self.places.bytes()
             + self.inboxes.bytes()

@@ -1,6 +1,5 @@
 //! Renames interchangeable replicas and clients in the parts of a state, for symmetry reduction.
 
-use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash};
 
 use holdfast_cluster::{Shared, renamed_envelope, renamed_place};
@@ -8,7 +7,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::renaming::Renaming;
 use holdfast_search::Answers;
 use holdfast_search::space::{Image, Renamings};
-use rustc_hash::FxBuildHasher;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::model::Envelope;
 use crate::parts::Parts;
@@ -96,7 +95,7 @@ fn once(known: &Answers, id: u32, by: usize, rename: impl FnOnce() -> u32) -> u3
 /// The composition of each pair of renamings. Names of written values follow from their writers.
 fn compositions(renamings: &[Renaming]) -> Vec<u16> {
     let names = renamings.iter().map(|renaming| (&*renaming.replicas, &*renaming.clients));
-    let places: BTreeMap<_, u16> = names.zip(0..).collect();
+    let places: FxHashMap<_, u16> = names.zip(0..).collect();
     let of = |one: &Renaming, other: &Renaming| {
         let replicas = other.replicas.iter().map(|id| one.replicas[usize::from(id.0)]);
         let clients = other.clients.iter().map(|id| one.clients[id.0 as usize]);

@@ -6,12 +6,11 @@
 
 use std::collections::BTreeSet;
 use std::ops::Range;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use holdfast_cluster::{Judge, Kind};
-use holdfast_search::silence::{message, silently};
+use holdfast_search::silence::caught;
 use holdfast_search::supervisor::Ticket;
 pub use holdfast_search::walk::Random;
 use holdfast_search::walk::{Properties, Walk, Walker};
@@ -52,13 +51,8 @@ pub(crate) struct Walks {
 }
 
 impl Walks {
-    pub(crate) fn walking(cluster: Cluster, most_remembered: usize) -> Walking<'static> {
-        let mut walks = Self::new(cluster, most_remembered, Parts::new);
-        Box::new(move |seeds, longest, sought, ticket| walks.take(seeds, longest, sought, ticket))
-    }
-
     /// See [`Walking`].
-    fn take(
+    pub(crate) fn take(
         &mut self,
         seeds: Range<u64>,
         longest: usize,
@@ -71,19 +65,15 @@ impl Walks {
                 break;
             }
             // A panic in a handler ends a trace. Any other panic is raised again, with the seed.
-            let walk = AssertUnwindSafe(|| self.take_one(seed, longest, &mut open, &mut walked));
-            if let Err(payload) = silently(|| catch_unwind(walk)) {
-                panic!("the walk with seed {seed} failed: {}", message(&*payload));
-            }
+            let taken = caught(|| {
+                let bits = self.on_the_way(&open);
+                let walk = self.walker().walk(seed, longest, bits);
+                self.record(walk, seed, &mut open, &mut walked);
+            });
+            taken.unwrap_or_else(|why| panic!("the walk with seed {seed} failed: {why}"));
             self.make_room();
         }
         walked
-    }
-
-    fn take_one(&mut self, seed: u64, longest: usize, open: &mut Vec<usize>, walked: &mut Walked) {
-        let sought = self.on_the_way(open);
-        let walk = self.walker().walk(seed, longest, sought);
-        self.record(walk, seed, open, walked);
     }
 
     pub(crate) const fn new(

@@ -18,7 +18,7 @@ use holdfast_cluster::{
     Workload, preparation,
 };
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Request, RequestId, Terms, Token};
+use holdfast_contract::vocabulary::{Request, RequestId};
 
 use crate::ask::limits::{Limits, among};
 use crate::ask::{Attempt, Promises, Question, World, modifies};
@@ -80,8 +80,7 @@ pub(super) fn tried_among(
 ) -> Result<Vec<Attempt>, Failure> {
     let limits = Limits::of(world, question)?;
     let is_supported = |ask: Ask| {
-        let (id, token, terms) = (RequestId(1), Token::default(), Terms::default());
-        let request = Request { id, token, operation: ask.operation(), terms };
+        let request = Request::new(RequestId(1), ask.operation());
         (question.definition.supports)(&question.protocol, &request)
     };
     let mut found: Vec<Tried> = Vec::new();

@@ -12,12 +12,9 @@ use std::time::{Duration, Instant};
 use holdfast_cluster::consistency::Guarantee;
 
 use super::Decision;
-use crate::ask::Attempt;
-use crate::ask::Way;
-use crate::catalog::Setting;
-use crate::catalog::{Configuration, Family};
-use crate::explore::Resources;
-use crate::explore::{SearchOptions, Sought, Supervisor};
+use crate::ask::{Attempt, Way};
+use crate::catalog::{Configuration, Family, Setting};
+use crate::explore::{Resources, SearchOptions, Sought, Supervisor};
 use crate::verdict::Kind;
 
 /// The settings that affect guarantees about updates, the most familiar first.

@@ -10,7 +10,7 @@ use crate::invariants::Invariant;
 use crate::verdict::{Kind, Statement};
 
 /// Records which generated scenarios of a question make others redundant.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Alike {
     /// For each scenario, the scenarios that can decide it, including itself. A complete search of
     /// any one is enough.

@@ -5,8 +5,7 @@
 //! settings of the question, the search may be too small, so the guarantee is not decided.
 
 use crate::ask::Way;
-use crate::catalog::Setting;
-use crate::catalog::{Configuration, Family};
+use crate::catalog::{Configuration, Family, Setting};
 use crate::error::Failure;
 use holdfast_contract::settings::GivenUp;
 

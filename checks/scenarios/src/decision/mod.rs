@@ -31,8 +31,7 @@ use crate::proved::Proved;
 use holdfast_cluster::Verdict;
 use holdfast_cluster::consistency::Guarantee;
 
-use crate::ask::Way;
-use crate::ask::{Answer, Attempt, answers};
+use crate::ask::{Answer, Attempt, Way, answers};
 use crate::catalog::{Configuration, Family};
 use crate::error::Failure;
 use crate::explore::Cause;
@@ -43,7 +42,7 @@ use ways::ways;
 
 /// A question about some properties of a configuration, with the generated scenarios (worlds) that
 /// decide it.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Decision {
     wanted: Vec<&'static str>,
     worlds: Vec<Attempt>,
@@ -192,16 +191,9 @@ impl Decision {
         Self {
             wanted: wanted.to_vec(),
             alike: Alike::of(&worlds, first),
-            given_up: BTreeSet::new(),
-            fewer: None,
             judgements: vec![None; worlds.len()],
             worlds,
-            violated: BTreeSet::new(),
-            proved: Vec::new(),
-            beyond_theorems: BTreeSet::new(),
-            contradicted: None,
-            first: None,
-            cited: Vec::new(),
+            ..Self::default()
         }
     }
 

@@ -8,8 +8,7 @@ use super::Decision;
 use super::alike::can_violate;
 use super::race::{Paused, Race};
 use super::search::Search;
-use crate::explore::Resources;
-use crate::explore::{Exploration, Supervisor, Ticket, interrupt};
+use crate::explore::{Exploration, Resources, Supervisor, Ticket, interrupt};
 use crate::verdict::Judgement;
 
 /// How many worlds are explored before their violations are compared.

@@ -5,12 +5,11 @@
 //! fail without it. These scenarios are tried first, with their own size limits for logs and
 //! messages, because a safeguard often matters only when those limits are small.
 
-use holdfast_cluster::{Environment, Verdict};
+use holdfast_cluster::Environment;
 
 use super::ways::{violated, ways_of};
 use crate::ask::Attempt;
-use crate::catalog::Setting;
-use crate::catalog::{AnyScenario, Configuration, Family};
+use crate::catalog::{AnyScenario, Configuration, Family, Setting};
 use crate::error::Failure;
 
 /// The settings for sizes and counts. A safeguard often matters only when they are small.
@@ -29,9 +28,8 @@ fn scenarios<'a>(
 
 /// The properties that the scenarios of the missing safeguards violate.
 pub fn broken(family: &Family, configuration: &Configuration) -> Vec<&'static str> {
-    let claims = scenarios(family, configuration).flat_map(|entry| &entry.claims);
-    let violated = claims.filter(|(_, verdict)| matches!(verdict, Verdict::Violated { .. }));
-    violated.map(|(statement, _)| statement.name).collect()
+    let scenarios = scenarios(family, configuration);
+    scenarios.flat_map(|it| violated(it).map(|(at, _)| it.claims[at].0.name)).collect()
 }
 
 /// The properties that a scenario violates with the same safeguards, settings and faults as

@@ -25,8 +25,7 @@ use holdfast_contract::vocabulary::ReplicaSet;
 
 use super::stale::StaleRead;
 use crate::ask::Way;
-use crate::catalog::Setting;
-use crate::catalog::{AnyScenario, Family, entries};
+use crate::catalog::{AnyScenario, Family, Setting, entries};
 use crate::explore::{SearchOptions, Sought, Supervisor, Trace};
 use crate::invariants::{INVARIANTS, Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT};
 use crate::verdict::Kind;

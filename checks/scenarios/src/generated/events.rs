@@ -2,7 +2,7 @@
 //! are cluster sizes, prepared initial states, faults, kinds of requests, and actions of an
 //! operator.
 
-use holdfast_cluster::{Crash, Kind};
+use holdfast_cluster::{Crash, Kind, NetworkKind};
 use holdfast_contract::vocabulary::Operation;
 
 use holdfast_cluster::definition::Events;
@@ -204,6 +204,15 @@ impl Event {
             ]);
         !has(&Self::CHANGES)
             && (is_about_requests || !(has(&Self::ELECTING) && has(&[Self::Failover])))
+    }
+
+    /// The network of a scenario that `has` some events.
+    pub(super) fn network(has: impl Fn(Self) -> bool) -> NetworkKind {
+        match (has(Self::Duplicates), has(Self::Reordering)) {
+            (true, _) => NetworkKind::Datagram,
+            (false, true) => NetworkKind::AtMostOnce,
+            (false, false) => NetworkKind::Fifo,
+        }
     }
 
     /// Whether the event stands for requests of the same variant as `operation`.

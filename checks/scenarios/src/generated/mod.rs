@@ -22,7 +22,6 @@ mod sketch;
 mod trial;
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::sync::Arc;
 
 use holdfast_cluster::Tier;
@@ -66,7 +65,6 @@ const WALKED: u64 = 48;
 pub struct Generated(Arc<Generator>);
 
 /// The scenarios of one tier, and what they cover.
-#[derive(Debug)]
 pub struct Plan {
     /// Which combinations of features the scenarios cover.
     pub coverage: Coverage,
@@ -167,15 +165,6 @@ pub fn with_each_setting(
     let configured = |set| {
         Some((generator.features().spelt(set), generator.protocol(set, (replicas, replicas)).ok()?))
     };
-    distinct_settings(generator.features()).into_iter().filter_map(configured).collect()
-}
-
-fn distinct_settings(features: &features::Features) -> Vec<features::Set> {
-    BTreeSet::from_iter(features.each_setting()).into_iter().collect()
-}
-
-impl fmt::Debug for Generated {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("Generated").field(&self.features()).finish()
-    }
+    let distinct = BTreeSet::from_iter(generator.features().each_setting());
+    distinct.into_iter().filter_map(configured).collect()
 }

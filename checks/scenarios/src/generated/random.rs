@@ -1,5 +1,6 @@
 //! Takes the random run of a seed, and turns its failure into a scenario with a counterexample.
 
+use holdfast_cluster::Workload;
 pub use holdfast_space::backlog::{Backlog, BacklogFailure};
 pub use holdfast_space::random::{Failure as RunFailure, Run};
 
@@ -68,14 +69,8 @@ impl Generated {
     ) -> Option<(AnyScenario, (Option<usize>, Trace))> {
         let steps = Mix::of(seed).steps(options.steps);
         let found = self.0.drawn(seed, options.judging()).counterexample(seed, steps)?;
-        let entry = self.0.drawn_entry(
-            seed,
-            options.judging(),
-            Some(holdfast_cluster::Workload {
-                environment: found.environment,
-                clients: found.clients,
-            }),
-        );
+        let workload = Workload { environment: found.environment, clients: found.clients };
+        let entry = self.0.drawn_entry(seed, options.judging(), Some(workload));
         Some((entry, (found.property, found.trace)))
     }
 }

@@ -3,7 +3,7 @@
 
 use holdfast_cluster::script::{Limited, Transaction};
 use holdfast_cluster::{
-    Ask, At, Client, Custom, Directive, Environment, Links, NetworkKind, Session, Stage, Step,
+    Ask, At, Client, Custom, Directive, Environment, Links, Session, Stage, Step,
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -105,13 +105,8 @@ impl Sketch {
         };
         let suspecting =
             if self.has(Event::Failover) { failover.suspecting } else { ReplicaSet::EMPTY };
-        let network = match (self.has(Event::Duplicates), self.has(Event::Reordering)) {
-            (true, _) => NetworkKind::Datagram,
-            (false, true) => NetworkKind::AtMostOnce,
-            (false, false) => NetworkKind::Fifo,
-        };
         let environment = Environment {
-            network,
+            network: Event::network(|it| self.has(it)),
             forgets: true,
             clock_skew: count(Event::Tick).into(),
             jump_ticks: if self.has(Event::ClockJump) { 1 } else { Environment::CALM.jump_ticks },

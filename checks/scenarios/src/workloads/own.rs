@@ -1,12 +1,10 @@
 //! Finds out what the workloads need to know of a user's protocol, by asking its replicas. The
 //! built-in protocols declare this in their repertoires.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
 use holdfast_cluster::erased::{AnyTimer, AnyValue, Erased};
 use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
 use holdfast_contract::vocabulary::{ClientId, Outcome, Refusal, ReplicaId, Request, Timestamp};
-use holdfast_search::silence::silently;
+use holdfast_search::silence::caught;
 
 /// Whether no new replica refuses `request` as unsupported.
 pub(super) fn supports(protocol: &Erased, request: &Request) -> bool {
@@ -37,6 +35,6 @@ fn at_any_replica(
             let mut replica = protocol.start(me, None, Timestamp(0), &mut effects);
             holds(me, &mut replica, &effects.arm)
         };
-        silently(|| catch_unwind(AssertUnwindSafe(start))).unwrap_or(false)
+        caught(start).unwrap_or(false)
     })
 }

@@ -49,8 +49,7 @@ impl<'a> Observer<'a> {
         mut found: impl FnMut(DueStep),
     ) -> Result<u32, PanickedProperty> {
         let Self { judges, visited, successors, asked } = self;
-        let mut row = vec![0; visited.columns()];
-        visited.read(state as usize, &mut row);
+        let row = visited.row(state as usize);
         let expanded = successors.expand(&row);
         for (next, taken) in successors.batch.rows().zip(&successors.expander.taken) {
             if !taken.is_fault {

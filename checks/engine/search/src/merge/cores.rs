@@ -82,6 +82,6 @@ impl<'a> Stripper<'a> {
             }
             *part = *emptied;
         }
-        self.representatives.as_mut().map_or(0, |it| it.represent_by(core))
+        self.representatives.as_mut().map_or(0, |it| it.represent(core))
     }
 }

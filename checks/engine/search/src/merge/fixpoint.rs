@@ -122,25 +122,22 @@ impl<'a> Fixpoint<'a> {
 
     /// Expands cores until the fixpoint is reached or there are more than `most` cores.
     pub(crate) fn advance(&mut self, most: usize, threads: &Threads, ticket: &Ticket) -> Advance {
-        while !self.queue.is_empty() {
-            let Model { judges, inboxes, .. } = self.model;
-            if judges.reading_quiescence() & self.open != 0
-                || inboxes.steps_read_quiescence()
-                || ticket.has_to_spill()
-            {
-                return Advance::Abandoned;
+        let Model { judges, inboxes, .. } = self.model;
+        while judges.reading_quiescence() & self.open == 0 && !inboxes.steps_read_quiescence() {
+            if self.queue.is_empty() {
+                return Advance::Complete;
+            }
+            if ticket.has_to_spill() {
+                break;
             }
             if self.cores.len() > most || ticket.is_stopped() {
                 return Advance::Paused;
             }
             if !self.one_round(threads, ticket) {
-                return Advance::Abandoned;
+                break;
             }
         }
-        let Model { judges, inboxes, .. } = self.model;
-        let is_sound =
-            judges.reading_quiescence() & self.open == 0 && !inboxes.steps_read_quiescence();
-        if is_sound { Advance::Complete } else { Advance::Abandoned }
+        Advance::Abandoned
     }
 
     /// Returns false if merging has to be abandoned.

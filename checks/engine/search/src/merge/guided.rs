@@ -95,7 +95,7 @@ impl<'f, 'a> Guided<'f, 'a> {
                     .find(&core)
                     .expect("merging reaches the core of every real state");
                 if left[core as usize] != UNREACHED {
-                    stripper.representatives.iter_mut().for_each(|it| it.represent(row));
+                    stripper.representatives.iter_mut().for_each(|it| _ = it.represent(row));
                     frontier.reach(
                         row,
                         Way {

@@ -14,7 +14,7 @@ mod cores;
 mod fixpoint;
 mod guided;
 
-use crate::found::{Route, Then};
+use crate::found::{Found, Route, Then};
 use crate::step::judge::Judges;
 use crate::step::parts::Parts;
 use crate::store::bits::ones;
@@ -88,17 +88,9 @@ pub(crate) struct Model<'a> {
 
 /// The result of merging that has reached its fixpoint.
 pub(crate) struct Merged {
-    /// The number of cores with and without symmetry reduction.
-    pub(crate) cores: usize,
-    pub(crate) states: usize,
-    pub(crate) steps: usize,
-    pub(crate) depth: usize,
-    pub(crate) bytes: usize,
-    /// The number of steps of each kind.
-    pub(crate) counts: Vec<usize>,
-    /// For each property, the shortest real path to its violation or witness, if one was sought and
-    /// found.
-    pub(crate) routes: Vec<Option<Route>>,
+    /// The counts, in which each core is a state, and the shortest real path to each violation or
+    /// witness that was sought and found.
+    pub(crate) found: Found,
     /// The properties that the guided search has given up on, as bits. They are left to the full
     /// search.
     pub(crate) undecided: u32,
@@ -108,16 +100,17 @@ impl Merged {
     /// Decides the properties `open`, given as bits.
     pub(crate) fn decide(fixpoint: Fixpoint<'_>, open: u32, ticket: &Ticket) -> Self {
         let (model, cores) = (fixpoint.model, fixpoint.cores.len());
-        let mut merged = Self {
-            cores,
+        let found = Found {
             states: fixpoint.states,
-            steps: fixpoint.steps,
+            orbits: model.symmetry.map(|_| cores),
+            generated: fixpoint.steps,
             depth: fixpoint.depth(),
             bytes: fixpoint.bytes(),
             counts: fixpoint.counts(),
             routes: vec![None; model.parts.space.properties().len()],
-            undecided: 0,
+            ..Found::default()
         };
+        let mut merged = Self { found, undecided: 0 };
         let reached = fixpoint.found.iter().fold(0, |all, found| all | found) & open;
         if reached == 0 {
             return merged;
@@ -126,7 +119,7 @@ impl Merged {
         for property in ones(reached.into()) {
             match guided.nearest(property, FEWEST_GUIDED.max(2 * cores), ticket) {
                 Reach::Path(rows) => {
-                    merged.routes[property] =
+                    merged.found.routes[property] =
                         Some(Route { rows, then: Then::Found, cycle: Vec::new() });
                 }
                 Reach::Unreachable => {}

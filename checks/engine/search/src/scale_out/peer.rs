@@ -122,8 +122,7 @@ impl<'a> Peer<'a> {
     }
 
     fn expand_state(&mut self, state: usize, ticket: &Ticket) {
-        let mut row = vec![0; self.parts.columns()];
-        self.visited.read(state, &mut row);
+        let row = self.visited.row(state);
         let mut path = self.level.path(state).to_vec();
         let expanded = self.successors.expand(&row);
         self.judge(&row, &path, expanded, ticket);

@@ -73,22 +73,14 @@ impl Search<'_> {
         };
         let mut found = self.found(is_decided, ticket);
         // The paths of the guided search are real, even if another property stays undecided.
-        for (exact, guided) in found.routes.iter_mut().zip(&mut merged.routes) {
+        for (exact, guided) in found.routes.iter_mut().zip(&mut merged.found.routes) {
             *exact = exact.take().or(guided.take());
         }
-        (if is_decided { with_counts_of(&merged, found) } else { found }, is_decided)
-    }
-}
-
-fn with_counts_of(merged: &Merged, found: Found) -> Found {
-    let kinds = found.counts.len();
-    Found {
-        states: merged.states,
-        orbits: found.orbits.map(|_| merged.cores),
-        generated: merged.steps,
-        bytes: found.bytes + merged.bytes,
-        depth: merged.depth,
-        counts: merged.counts[..kinds].to_vec(),
-        ..found
+        if is_decided {
+            let Found { states, orbits, generated, bytes, depth, counts, .. } = merged.found;
+            let (bytes, counts) = (found.bytes + bytes, counts[..found.counts.len()].to_vec());
+            found = Found { states, orbits, generated, bytes, depth, counts, ..found };
+        }
+        (found, is_decided)
     }
 }

@@ -68,7 +68,7 @@ pub fn search_merging(
     // Resuming learns ids by recomputing successors, and symmetry reduction would replace those
     // successors.
     let is_whole = ticket.storage().checkpointing.is_some();
-    let symmetry = if is_whole { Ok(None) } else { Symmetry::of(parts) };
+    let symmetry = if is_whole { Ok(None) } else { Symmetry::of(space) };
     let (symmetry, wrong) = symmetry.map_or_else(|wrong| (None, Some(wrong)), |it| (it, None));
     let threads = Threads::new(threads);
     let new = |_| Worker::new(parts, &judges, symmetry.as_ref());
@@ -304,9 +304,8 @@ impl Search<'_> {
     }
 
     pub(crate) fn row(&mut self, index: usize) -> Result<Row, Cause> {
-        let mut row = vec![0; self.parts.columns()];
-        self.visited.fetch(index, &mut row)?;
-        Ok(row.into())
+        self.visited.open(index..index + 1)?;
+        Ok(self.visited.row(index))
     }
 
     fn path_to(&mut self, index: usize) -> Result<Vec<Row>, Cause> {

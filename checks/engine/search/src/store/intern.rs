@@ -162,15 +162,13 @@ impl<K: Hash + Eq + Copy, V: Copy> Memo<K, V> {
     }
 
     /// Lets `change` update the answer to `key`, or stores `first` if there is none.
-    pub(crate) fn update(&self, key: K, first: V, change: impl FnOnce(&mut V)) -> V {
+    pub(crate) fn update(&self, key: K, first: V, change: impl FnOnce(&mut V)) {
         let hash = digest(&key);
         let mut shard = self.0.lock(hash);
         if let Some((_, value)) = shard.find_mut(hash, |(other, _)| *other == key) {
-            change(value);
-            return *value;
+            return change(value);
         }
         shard.insert_unique(hash, (key, first), |(key, _)| digest(key));
-        first
     }
 
     pub(crate) fn bytes(&self) -> usize {

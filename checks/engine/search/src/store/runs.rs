@@ -83,23 +83,22 @@ impl SortedRun {
 pub(crate) struct RunWriter {
     run: SortedRun,
     block: Block,
-    range: (u64, u64),
 }
 
 impl RunWriter {
     pub(crate) fn new(folder: &Path, columns: usize) -> Result<Self, Cause> {
         let run = SortedRun { file: BlockFile::new(folder)?, ranges: Vec::new(), rows: 0 };
-        Ok(Self { run, block: Block::new(&vec![0; columns], 0), range: (0, 0) })
+        Ok(Self { run, block: Block::new(&vec![0; columns], 0) })
     }
 
     pub(crate) fn push(&mut self, row: &[u32], digest: u64) -> Result<(), Cause> {
         if self.block.len() == BLOCK {
             self.write_block()?;
         }
-        if self.block.len() == 0 {
-            self.range.0 = digest;
+        match self.run.ranges.last_mut() {
+            Some((_, greatest)) if self.block.len() > 0 => *greatest = digest,
+            Some(_) | None => self.run.ranges.push((digest, digest)),
         }
-        self.range.1 = digest;
         self.block.push(row);
         self.run.rows += 1;
         Ok(())
@@ -114,7 +113,6 @@ impl RunWriter {
 
     fn write_block(&mut self) -> Result<(), Cause> {
         self.run.file.append(&self.block)?;
-        self.run.ranges.push(self.range);
         self.block = self.block.next();
         Ok(())
     }

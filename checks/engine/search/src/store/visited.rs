@@ -9,6 +9,7 @@ use super::bits::Bits;
 use super::rows::{are_same, digest};
 use super::states::States;
 use super::table::{Growth, MOST_ROWS, Table};
+use crate::found::Row;
 use crate::supervisor::Cause;
 use crate::threads::Threads;
 
@@ -61,6 +62,13 @@ impl Visited {
             None => self.rows.read(index, row),
             Some(archive) => archive.read(index, row),
         }
+    }
+
+    /// Like [`Self::read`], into a new row.
+    pub(crate) fn row(&self, index: usize) -> Row {
+        let mut row = vec![0; self.columns()];
+        self.read(index, &mut row);
+        row.into()
     }
 
     /// The id of a state, if none are on disk.

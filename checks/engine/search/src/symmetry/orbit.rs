@@ -8,26 +8,8 @@
 //! order in which states are explored may differ between runs.
 
 use super::renamed::{Member, Symmetry};
-use crate::space::{Image, Space};
-use crate::step::parts::Parts;
+use crate::space::Image;
 use crate::store::cache::entry;
-
-/// A model's symmetry, for paths that are described after the search.
-pub struct Orbits<'a>(Symmetry<'a>);
-
-impl<'a> Orbits<'a> {
-    /// The symmetry of a model, if it declares a valid one.
-    #[must_use]
-    pub fn of(space: &'a dyn Space) -> Option<Self> {
-        Symmetry::of(Parts::of(space)).ok().flatten().map(Self)
-    }
-
-    /// A finder of representatives.
-    #[must_use]
-    pub fn representatives(&self) -> Representatives<'_> {
-        Representatives::new(&self.0)
-    }
-}
 
 /// The finder of representatives for one thread.
 pub struct Representatives<'a> {
@@ -42,7 +24,9 @@ pub struct Representatives<'a> {
 }
 
 impl<'a> Representatives<'a> {
-    pub(crate) fn new(symmetry: &'a Symmetry<'a>) -> Self {
+    /// A finder with an empty cache.
+    #[must_use]
+    pub fn new(symmetry: &'a Symmetry<'a>) -> Self {
         let places = symmetry.takes_from(0).len();
         let moves =
             |place: &usize| (0..symmetry.len()).any(|by| symmetry.takes_from(by)[*place] != *place);
@@ -55,13 +39,8 @@ impl<'a> Representatives<'a> {
         }
     }
 
-    /// Replaces `row` by its representative.
-    pub fn represent(&mut self, row: &mut [u32]) {
-        self.represent_by(row);
-    }
-
-    /// Like `represent`, but also returns the renaming that leads to the representative.
-    pub(crate) fn represent_by(&mut self, row: &mut [u32]) -> usize {
+    /// Replaces `row` by its representative, and returns the renaming that leads to it.
+    pub fn represent(&mut self, row: &mut [u32]) -> usize {
         self.look_at(row);
         let digests = |by: usize| self.images(by).map(|image| image.digest);
         let ids = |by: usize| self.images(by).map(|image| image.id);

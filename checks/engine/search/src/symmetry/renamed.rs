@@ -7,13 +7,12 @@
 //! forms of the other parts follow from them, because the composition of two renamings is again a
 //! renaming.
 
-use crate::space::{Image, Renamings};
-use crate::step::parts::Parts;
+use crate::space::{Image, Renamings, Space};
 use crate::store::intern::Answers;
 
 /// The symmetry of one cluster.
-pub(crate) struct Symmetry<'a> {
-    parts: Parts<'a>,
+pub struct Symmetry<'a> {
+    space: &'a dyn Space,
     renamings: Renamings,
     orbits: boxcar::Vec<Orbit>,
     /// Orbit and renaming, by column and number of a part.
@@ -43,10 +42,9 @@ impl<'a> Symmetry<'a> {
     ///
     /// # Errors
     /// If declared replicas or clients are not interchangeable.
-    pub(crate) fn of(parts: Parts<'a>) -> Result<Option<Self>, String> {
-        let renamings = parts.space.symmetry()?;
-        Ok(renamings.map(|renamings| Self {
-            parts,
+    pub fn of(space: &'a dyn Space) -> Result<Option<Self>, String> {
+        Ok(space.symmetry()?.map(|renamings| Self {
+            space,
             renamings,
             orbits: boxcar::Vec::new(),
             members: Answers::new(),
@@ -88,7 +86,7 @@ impl<'a> Symmetry<'a> {
 
     /// Adds the orbit that has this part as its first. Returns its number.
     fn add_orbit(&self, place: usize, id: u32) -> u32 {
-        let space = self.parts.space;
+        let space = self.space;
         let images: Box<[_]> = (0..self.len()).map(|by| space.renamed(place, id, by)).collect();
         let key = images.iter().map(|image| image.digest).min().unwrap_or_default();
         let orbit = u32::try_from(self.orbits.push(Orbit { key, images }));

@@ -5,7 +5,7 @@
 use holdfast_cluster::Narrate;
 use holdfast_search::supervisor::Ticket;
 
-use crate::explore::{End, Engine, Exploration, Reductions, SearchOptions};
+use crate::explore::{Engine, Exploration, Reductions, SearchOptions};
 use crate::model::Cluster;
 use crate::walk::Walked;
 
@@ -16,10 +16,7 @@ pub(super) fn explored(
     ticket: &Ticket,
     search: impl FnOnce(SearchOptions<'_>) -> Exploration,
 ) -> Exploration {
-    let failed = |message| Exploration {
-        end: End::Panicked { message, trace: None },
-        ..Exploration::partial(vec![None; cluster.properties.len()])
-    };
+    let failed = |message| Exploration::failed(cluster, message);
     if let Some(problem) = cluster.protocol.problem(&cluster.environment) {
         return failed(problem);
     }

@@ -9,12 +9,11 @@ mod replicas;
 mod transactions;
 
 use std::fmt;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_cluster::erased::Erased;
 use holdfast_contract::protocol::Purpose;
 use holdfast_contract::vocabulary::ReplicaId;
-use holdfast_search::silence::{message, silently};
+use holdfast_search::silence::caught;
 
 use clients::Clients;
 use replicas::Replicas;
@@ -127,12 +126,11 @@ impl Backlog {
     fn take(self, protocol: &Erased, expected: Expected) -> Result<usize, BacklogFailure> {
         let clients = Clients::new(self.clients, self.keys_per_client, expected);
         let mut run = Run { replicas: Replicas::new(protocol), clients, trace: Vec::new() };
-        let (what, is_panic) =
-            match silently(|| catch_unwind(AssertUnwindSafe(|| run.phases(self)))) {
-                Ok(Ok(())) => return Ok(run.clients.answers),
-                Ok(Err(what)) => (what, false),
-                Err(payload) => (format!("Panic: {}", message(&*payload)), true),
-            };
+        let (what, is_panic) = match caught(|| run.phases(self)) {
+            Ok(Ok(())) => return Ok(run.clients.answers),
+            Ok(Err(what)) => (what, false),
+            Err(message) => (format!("Panic: {message}"), true),
+        };
         run.trace.extend(run.replicas.take_steps());
         Err(BacklogFailure { backlog: self, trace: run.trace, what, is_panic })
     }
@@ -177,7 +175,7 @@ impl Run {
         );
         self.clients.stop();
         let keys = self.clients.keys();
-        if !self.until(PATIENCE, true, |it| {
+        if !self.until(PATIENCE, true, &|it| {
             it.clients.are_done() && it.replicas.have_converged(&keys)
         })? {
             let what = if self.clients.are_done() {
@@ -192,7 +190,7 @@ impl Run {
         }
         self.begin("Every key is read.");
         self.clients.read_all();
-        if !self.until(PATIENCE, true, |it| it.clients.are_done())? {
+        if !self.until(PATIENCE, true, &|it| it.clients.are_done())? {
             return Err("No progress: a read is never answered".to_owned());
         }
         if ending == Ending::Heal { self.transact(updates) } else { Ok(()) }
@@ -245,7 +243,7 @@ impl Run {
 
     /// Runs until clients have had `updates` acknowledged in total. Returns false after a stall.
     fn serve(&mut self, updates: usize, patience: usize, suspects: bool) -> Result<bool, String> {
-        self.until(patience, suspects, |it| it.clients.updates >= updates)
+        self.until(patience, suspects, &|it| it.clients.updates >= updates)
     }
 
     /// Runs until the goal `is_reached`, or no request has succeeded for `patience` intervals. If
@@ -254,7 +252,7 @@ impl Run {
         &mut self,
         patience: usize,
         suspects: bool,
-        is_reached: impl Fn(&Self) -> bool,
+        is_reached: &dyn Fn(&Self) -> bool,
     ) -> Result<bool, String> {
         let mut stalled = 0;
         while !is_reached(self) {

@@ -20,7 +20,7 @@ use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Address, Crash, FaultBudget, Judge, Kind, View, Watch, possible};
 use holdfast_contract::protocol::{Input, Readings};
 use holdfast_contract::vocabulary::ReplicaId;
-use holdfast_search::silence::{message, silently};
+use holdfast_search::silence::caught;
 
 use crate::action::next_state;
 use crate::any::AnyCluster;
@@ -176,10 +176,8 @@ impl AnyCluster {
     /// Takes a few random steps, so that the checks of steps run.
     pub fn exercise(&self) {
         const STEPS: usize = 40;
-        let run = || {
-            driven::run(&self.0, (0, Pace::Stormy), STEPS, &mut |_, _| ControlFlow::Continue(()))
-        };
-        _ = silently(|| catch_unwind(AssertUnwindSafe(run)));
+        let observe = &mut |_: &State, _: &[Action]| ControlFlow::Continue(());
+        _ = caught(|| driven::run(&self.0, (0, Pace::Stormy), STEPS, observe));
     }
 
     /// Repeats the run of `seed`, and shrinks its failure if it has one.
@@ -195,9 +193,8 @@ impl AnyCluster {
 /// Runs `work` without printing panics of handlers, which are reported as findings. Any other panic
 /// is passed on.
 fn quietly<T>(seed: u64, work: impl FnOnce() -> T) -> T {
-    let (result, _) = noting_undecided(|| silently(|| catch_unwind(AssertUnwindSafe(work))));
-    result
-        .unwrap_or_else(|payload| panic!("the run with seed {seed} failed: {}", message(&*payload)))
+    let (result, _) = noting_undecided(|| caught(work));
+    result.unwrap_or_else(|why| panic!("the run with seed {seed} failed: {why}"))
 }
 
 /// Takes the run of `seed`, and also returns the steps to its failure. The run continues after a
@@ -209,7 +206,7 @@ fn take(cluster: &Cluster, seed: u64, longest: usize) -> (Run, Vec<Action>) {
             checks.after_step(state, steps);
             ControlFlow::Continue(())
         });
-    checks.check(&state, &actions, |_| true);
+    checks.check(&state, &actions, &|_| true);
     let (failure, failing) = checks.worst.unzip();
     (Run::of(&state, &actions, failure), failing.unwrap_or_default())
 }
@@ -227,13 +224,13 @@ struct Checks<'a> {
 impl Checks<'_> {
     fn after_step(&mut self, state: &State, actions: &[Action]) {
         if state.broken != 0 {
-            self.check(state, actions, |it| {
+            self.check(state, actions, &|it| {
                 it.is_refinement() || matches!(it.judge, Judge::Transition(_))
             });
         }
         if (actions.len() + 1).is_multiple_of(INVARIANT_INTERVAL) {
             // A wrong answer stays in the history until the end.
-            self.check(state, actions, |it| {
+            self.check(state, actions, &|it| {
                 !it.needs_calm_period() && it.name != ANSWERS_ARE_ALLOWED
             });
         }
@@ -251,12 +248,12 @@ impl Checks<'_> {
                     Action::Crash { replica: from, crash: Crash::Forgetful },
                 ];
                 let properties = [FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER];
-                self.check_after(|it| faults.contains(it), state, actions, &properties);
+                self.check_after(&|it| faults.contains(it), state, actions, &properties);
             }
             (_, Address::Client(_)) if since >= FINAL_READS_INTERVAL => {
                 let crashes = [&[Crash::Clean, Crash::Unclean][..], &[]][self.copies % 2];
                 let is_crash = |it: &Action| matches!(it, Action::Crash { crash, .. } if crashes.contains(crash));
-                self.check_after(is_crash, state, actions, &[FINAL_READS_ARE_ALLOWED]);
+                self.check_after(&is_crash, state, actions, &[FINAL_READS_ARE_ALLOWED]);
             }
             (_, Address::Replica(_) | Address::Client(_)) => {}
         }
@@ -266,23 +263,23 @@ impl Checks<'_> {
     /// allows, the worst first.
     fn check_after(
         &mut self,
-        is_fault: impl Fn(&Action) -> bool,
+        is_fault: &dyn Fn(&Action) -> bool,
         state: &State,
         actions: &[Action],
         properties: &[&str],
     ) {
         (self.copies, self.copied_at) = (self.copies + 1, actions.len());
         let (mut state, mut actions) = (state.clone(), actions.to_vec());
-        while let Some(fault) = possible(self.cluster, &state).into_iter().rfind(&is_fault)
+        while let Some(fault) = possible(self.cluster, &state).into_iter().rfind(is_fault)
             && let Some(next) = next_state(self.cluster, &state, &fault)
         {
             state = next;
             actions.push(fault);
         }
-        self.check(&state, &actions, |it| properties.contains(&it.name));
+        self.check(&state, &actions, &|it| properties.contains(&it.name));
     }
 
-    fn check(&mut self, state: &State, actions: &[Action], is_due: impl Fn(&Property) -> bool) {
+    fn check(&mut self, state: &State, actions: &[Action], is_due: &dyn Fn(&Property) -> bool) {
         let steps = actions.len();
         if state.panicked.is_some() {
             self.worst = Some((Failure::panic(steps), actions.to_vec()));

@@ -6,8 +6,6 @@
 pub mod delta;
 mod replay;
 
-use std::collections::BTreeSet;
-
 use holdfast_cluster::{At, Client, Environment, FaultBudget, Judge, Kind, Step, preparation};
 use holdfast_search::found::Then;
 
@@ -253,9 +251,12 @@ impl Shrinker {
     }
 
     /// For each group of steps with the same `key`, tries to do without it and its consequences.
-    fn remove_each<K: Ord>(&mut self, key: impl Fn(&Move) -> Option<K>) {
-        for group in BTreeSet::from_iter(self.best.moves.iter().filter_map(&key)).iter().rev() {
-            let members = self.best.moves.iter().map(|it| key(it).as_ref() == Some(group));
+    fn remove_each<K: Ord + Copy>(&mut self, key: impl Fn(&Move) -> Option<K>) {
+        // A sorted set would take long to compile, once for each type of key.
+        let mut groups = Vec::from_iter(self.best.moves.iter().filter_map(&key));
+        while let Some(&group) = groups.iter().max() {
+            groups.retain(|it| *it != group);
+            let members = self.best.moves.iter().map(|it| key(it) == Some(group));
             let members: Vec<_> = members.collect();
             self.try_without(&|at| members[at], Find::BySender);
         }

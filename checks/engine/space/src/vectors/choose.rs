@@ -12,6 +12,7 @@ use crate::vectors::replica::{Event, Observed};
 use crate::vectors::shrink::shrunk;
 use crate::vectors::specification::Specification;
 use holdfast_contract::protocol::Input;
+use rustc_hash::FxHashSet;
 
 /// The kind of an input, and the kind of a message that it causes, if any.
 type Behaviour = (String, Option<String>);
@@ -31,7 +32,7 @@ fn behaviours(event: &Event, observed: &Observed) -> impl Iterator<Item = Behavi
 fn behaviours_in(specification: &Specification, case: &Case) -> Vec<Behaviour> {
     let mut all = Vec::new();
     // If the case ends early, the steps before that still count.
-    let _ = run(specification, case, |_, (event, _, observed)| {
+    let _ = run(specification, case, &mut |_, (event, _, observed)| {
         all.extend(behaviours(&event, &observed))
     });
     all
@@ -43,7 +44,7 @@ fn behaviours_in(specification: &Specification, case: &Case) -> Vec<Behaviour> {
 pub fn for_new_behaviour(runs: &Runs<'_>, seeds: Range<u64>, known: &[Case]) -> Vec<Case> {
     let specification = runs.specification;
     let mut shown =
-        BTreeSet::from_iter(known.iter().flat_map(|case| behaviours_in(specification, case)));
+        FxHashSet::from_iter(known.iter().flat_map(|case| behaviours_in(specification, case)));
     let (mut seeds, mut cases) = (Vec::from_iter(seeds), Vec::new());
     seeds.sort_by_key(|seed| runs.section(*seed));
     let of_step = |it: &Taken| Vec::from_iter(behaviours(&it.event, &it.observed));

@@ -8,17 +8,15 @@ use std::collections::BTreeMap;
 
 use crate::random::swarm::{Class, Pace, Swarm, System};
 use holdfast_cluster::requests::operations;
-use holdfast_contract::protocol::Purpose;
+use holdfast_contract::protocol::{Input, Protocol, Purpose};
 use holdfast_contract::vocabulary::{Operation, Outcome, ReplicaId, Request, RequestId};
 use holdfast_search::walk::Random;
 
 use crate::vectors::case::RESTORE;
 use crate::vectors::cluster::{Action, CLIENTS, Cluster, Options};
 use crate::vectors::codec::kind;
-use crate::vectors::replica::Event;
-use crate::vectors::replica::Machine;
+use crate::vectors::replica::{Event, Machine};
 use crate::vectors::specification::{Configuration, Specification};
-use holdfast_contract::protocol::{Input, Protocol};
 
 /// The sizes of clusters with the settings of the page, the usual one most often.
 const SIZES: [u8; 10] = [3, 3, 3, 3, 3, 2, 2, 1, 4, 5];
@@ -33,7 +31,6 @@ const TICKS: [u64; 7] = [1, 1, 1, 2, 199, 999, 1_000];
 const CROWD: usize = 8;
 
 /// The source of the random runs of one protocol.
-#[derive(Debug)]
 pub struct Runs<'a> {
     pub(crate) specification: &'a Specification,
     /// The protocol's example configurations, by the last section that each needs.
@@ -45,12 +42,6 @@ pub struct Run {
     pub(crate) configuration: Configuration,
     pub(crate) actions: Vec<Action>,
     pub(crate) cluster: Cluster,
-}
-
-impl std::fmt::Debug for Run {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Run").field("actions", &self.actions).finish_non_exhaustive()
-    }
 }
 
 impl<'a> Runs<'a> {

@@ -32,7 +32,7 @@ pub struct Change {
 pub fn replay(specification: &Specification, recorded: &Case) -> Replayed {
     let mut case = Case { header: recorded.header.clone(), steps: Vec::new() };
     let (mut recorder, mut change) = (Recorder::new(specification), None);
-    let ended = run(specification, recorded, |at, (event, now, observed)| {
+    let ended = run(specification, recorded, &mut |at, (event, now, observed)| {
         let (mut step, old) = (recorder.step(&event, now, &observed), &recorded.steps[at]);
         step.rules.clone_from(&old.rules);
         step.eager.clone_from(&old.eager);
@@ -59,7 +59,7 @@ type Taken = (Event, Timestamp, Observed);
 pub(crate) fn run(
     specification: &Specification,
     case: &Case,
-    mut each: impl FnMut(usize, Taken),
+    each: &mut dyn FnMut(usize, Taken),
 ) -> Result<Machine, Halt> {
     let machine = specification.machine(&case.header.configuration);
     let machine = machine
@@ -92,7 +92,7 @@ impl Prepared {
     /// If a step has no output.
     pub fn new(specification: &Specification, case: &Case) -> Result<Self, Halt> {
         let mut steps = Vec::new();
-        let machine = run(specification, case, |_, taken| steps.push(taken))?;
+        let machine = run(specification, case, &mut |_, taken| steps.push(taken))?;
         Ok(Self { machine, me: case.header.me, steps })
     }
 
@@ -102,11 +102,5 @@ impl Prepared {
         self.steps
             .iter()
             .map(move |(event, now, observed)| replica.take(event, *now).as_ref() == Ok(observed))
-    }
-}
-
-impl std::fmt::Debug for Prepared {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Prepared").field("steps", &self.steps).finish_non_exhaustive()
     }
 }

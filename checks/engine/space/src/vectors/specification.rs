@@ -2,7 +2,6 @@
 //! of its specification.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 use holdfast_cluster::definition::{AnyDefinition, AnyDeployment};
 use holdfast_cluster::erased::Erased;
@@ -157,11 +156,5 @@ impl Specification {
     #[must_use]
     pub fn section(&self, title: &str) -> Option<usize> {
         self.sections.iter().position(|it| it.title == title)
-    }
-}
-
-impl fmt::Debug for Specification {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Specification").field("sections", &self.sections).finish_non_exhaustive()
     }
 }

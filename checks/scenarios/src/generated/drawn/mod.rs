@@ -9,9 +9,7 @@ mod requests;
 mod settings;
 mod terms;
 
-use holdfast_cluster::{
-    At, Client, Directive, Environment, Links, NetworkKind, Session, Stage, Step,
-};
+use holdfast_cluster::{At, Client, Directive, Environment, Links, Session, Stage, Step};
 use holdfast_contract::vocabulary::{Dot, Operation, ReplicaId, Request, RequestId, Terms};
 
 use super::events::{EVENTS, Event};
@@ -181,11 +179,7 @@ impl<'a> Drawn<'a> {
             false => self.size.1,
         };
         let environment = Environment {
-            network: match (self.has(Event::Duplicates), self.has(Event::Reordering)) {
-                (true, _) => NetworkKind::Datagram,
-                (false, true) => NetworkKind::AtMostOnce,
-                (false, false) => NetworkKind::Fifo,
-            },
+            network: Event::network(|it| self.has(it)),
             clock_skew: (!self.is_steady && self.random.one_in(6)).into(),
             jump_ticks: self.random.pick(&[-3, 2, 60_000]),
             spared: spares_controller.then_some(ReplicaId(spared)).into_iter().collect(),
