@@ -1,5 +1,6 @@
 //! Tests how the updates on an old copy of a disk are saved and repeated.
 
+use super::bench::{add, edit, insert, key};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
     ClientId, Context, Edit, Key, Operation, Outcome, Place, ReplicaId, Request, RequestId, Terms,
@@ -14,24 +15,8 @@ const ME: ReplicaId = ReplicaId(1);
 
 const KEEPING_ALL: Convergent = Convergent::keeping_all(3);
 
-fn x() -> Key {
-    Key::from("x")
-}
-
 fn write(value: &str) -> Operation {
-    Operation::Write { key: x(), value: Value::from(value) }
-}
-
-fn add(amount: i64) -> Operation {
-    Operation::Add { key: x(), amount }
-}
-
-fn edit(edit: Edit) -> Operation {
-    Operation::Edit { key: x(), edit }
-}
-
-fn insert(place: u32, element: &str) -> Operation {
-    edit(Edit::Insert { place: Place(place), element: Value::from(element) })
+    Operation::Write { key: key(), value: Value::from(value) }
 }
 
 /// Lets the replica execute `operations` for a client of its boot number `boot`, which is also the
@@ -78,7 +63,7 @@ fn result(policy: Convergent, saved: Vec<SavedWrite>, mut recovered: Replica) ->
         let input = Input::Request { from, request };
         policy.step(ME, &mut recovered, Timestamp(9), input, &mut Effects::none());
     }
-    let cell = recovered.durable.cells.get(&x()).expect("it was written");
+    let cell = recovered.durable.cells.get(&key()).expect("it was written");
     let values = match cell.shown_whole(&policy, &Context::default()).0 {
         Outcome::Found(value) => Vec::from_iter(value),
         Outcome::Siblings(values) | Outcome::Elements(values) => values.into_iter().collect(),
@@ -167,7 +152,7 @@ fn an_update_that_the_recovered_state_refuses_is_set_aside() {
 #[test]
 fn a_write_replaces_what_the_copy_had() {
     assert_eq!(merged(&[write("old")], &[], &[write("new")]), ["new"]);
-    assert!(merged(&[write("old")], &[], &[Operation::Delete { key: x() }]).is_empty());
+    assert!(merged(&[write("old")], &[], &[Operation::Delete { key: key() }]).is_empty());
 }
 
 #[test]

@@ -110,6 +110,19 @@ pub const fn call(request: &'static dyn CustomRequest, replica: u8) -> Step {
     Step::Ask(Ask::Custom(Custom(request)), At::Replica(replica))
 }
 
+/// The [preparation](crate::Directive::Prepare) with these stages. It has to be the first step of
+/// the first client.
+///
+/// ```text
+/// client(&[prepare![Stage::Copy(0), Stage::Crash(0, Crash::Forgetful)], read("x", 0)])
+/// ```
+#[macro_export]
+macro_rules! prepare {
+    ($($stages:tt)+) => {
+        $crate::script::call(&$crate::Directive::Prepare(&[$($stages)+]), 0)
+    };
+}
+
 /// The requests that follow from the answers so far, at a replica or, without one, at any. The
 /// function gets what the client has [heard](crate::Heard). It is asked again after each answer,
 /// until it returns no request.

@@ -4,8 +4,7 @@ use super::*;
 use crate::config::designs::{SLOPPY_QUORUMS, STRICT_QUORUMS};
 use crate::{AntiEntropy, Deletion, PartialWrite, TieBreak};
 use holdfast_cluster::designs::{A_TIMEOUT_AT_0, TWO_WRITERS_REVERSED};
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::{Crash, Stage, prepare};
 
 const STRICT: Leaderless = STRICT_QUORUMS.settings;
 
@@ -21,26 +20,20 @@ const LOSING: Environment = ONCE.with_losses(2).with_permanent_crashes(1).sparin
 
 /// Two clients delete a value that all replicas have.
 const DELETED_TWICE: &[Client] = &[
-    client(&[
-        call(&Directive::Prepare(&[Stage::Succeed(Ask::Write("x", "1"), 0)]), 0),
-        take("x", 0),
-    ]),
+    client(&[prepare![Stage::Succeed(Ask::Write("x", "1"), 0)], take("x", 0)]),
     client(&[take("x", 1)]),
 ];
 
 /// Replica 0 returns to a backup while its write is in flight to the other two.
 const FORGOTTEN_IN_FLIGHT: &[Client] = &[
     client(&[
-        call(
-            &Directive::Prepare(&[
-                Stage::Copy(0),
-                Stage::Delay(0, 1),
-                Stage::Delay(0, 2),
-                Stage::Send(Ask::Write("x", "1"), 0),
-                Stage::Crash(0, Crash::Forgetful),
-            ]),
-            0,
-        ),
+        prepare![
+            Stage::Copy(0),
+            Stage::Delay(0, 1),
+            Stage::Delay(0, 2),
+            Stage::Send(Ask::Write("x", "1"), 0),
+            Stage::Crash(0, Crash::Forgetful),
+        ],
         Step::HearFrom(1),
         write("x", "2", 0),
     ]),
@@ -49,31 +42,25 @@ const FORGOTTEN_IN_FLIGHT: &[Client] = &[
 
 /// Replicas 1 and 2 store two writes, and replica 2 loses them.
 const FORGOTTEN_BY_ONE_OF_TWO: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(2),
-            Stage::Isolate(&[0]),
-            Stage::Succeed(Ask::Write("x", "1"), 1),
-            Stage::Succeed(Ask::Write("x", "2"), 1),
-            Stage::Crash(2, Crash::Forgetful),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(2),
+        Stage::Isolate(&[0]),
+        Stage::Succeed(Ask::Write("x", "1"), 1),
+        Stage::Succeed(Ask::Write("x", "2"), 1),
+        Stage::Crash(2, Crash::Forgetful),
+    ],
     write("x", "3", 0),
     read("x", 1),
 ])];
 
 /// Replica 2 is lost for good, and replica 0 returns to a backup.
 const RECOVERY_WITHOUT_A_PEER: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Crash(2, Crash::Permanent),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(0),
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Crash(2, Crash::Permanent),
+        Stage::Crash(0, Crash::Forgetful),
+    ],
     write("x", "2", 1),
 ])];
 

@@ -3,8 +3,8 @@
 use super::*;
 use crate::Fallback;
 use crate::config::designs::{SLOPPY_QUORUMS, STRICT_QUORUMS};
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::workloads::WRITE_AFTER_A_RESTORE;
+use holdfast_cluster::{Crash, Stage, prepare};
 
 const STRICT: Leaderless = STRICT_QUORUMS.settings;
 
@@ -19,48 +19,29 @@ const RESTORED: Environment = IN_ORDER.with_older_copies(1);
 
 /// Replica 2 coordinates a write of `x`, which it does not store, and returns to a backup.
 const FORGOTTEN_DOTS: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(2),
-            Stage::Succeed(Ask::Write("x", "1"), 2),
-            Stage::Succeed(Ask::Take("x"), 1),
-            Stage::Crash(2, Crash::Forgetful),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(2),
+        Stage::Succeed(Ask::Write("x", "1"), 2),
+        Stage::Succeed(Ask::Take("x"), 1),
+        Stage::Crash(2, Crash::Forgetful),
+    ],
     write("x", "2", 2),
 ])];
 
 /// Replica 0 acknowledges two writes of `x` that replica 2 keeps as a hint, and is restored.
 const HINTED_DOTS: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Isolate(&[1]),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Succeed(Ask::Write("x", "2"), 0),
-            Stage::Isolate(&[]),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(0),
+        Stage::Isolate(&[1]),
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Succeed(Ask::Write("x", "2"), 0),
+        Stage::Isolate(&[]),
+        Stage::Crash(0, Crash::Forgetful),
+    ],
     write("x", "3", 0),
 ])];
 
-/// Replica 0 returns to a backup that lacks a write, and may then get its later disk back.
-const LATER_BACKUP: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    ),
-    write("x", "2", 0),
-])];
-
-const RETRY_AS_GATEWAYS: Step = call(&Directive::Prepare(&[Stage::RepeatUpdates]), 0);
+const RETRY_AS_GATEWAYS: Step = prepare![Stage::RepeatUpdates];
 
 /// If the first write were executed again, it could replace the second.
 const RETRIED_WRITE: &[Client] = &[
@@ -95,7 +76,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
 
     "quorums-meet-a-later-backup"
         "Does a write survive if a replica returns to a backup, and later to the disk that it had before?"
-        ALL_STORE, RESTORED.sparing(&[1, 2]).keeping_disks(), LATER_BACKUP;
+        ALL_STORE, RESTORED.sparing(&[1, 2]).keeping_disks(), WRITE_AFTER_A_RESTORE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 

@@ -5,8 +5,7 @@ use super::availability::{NO_WRITES, WRITES, down};
 use super::membership::remove;
 use super::*;
 use crate::Persistence;
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Directive, Stage};
+use holdfast_cluster::{Stage, prepare};
 
 /// Two replicas, and a witness.
 const WITNESSED: SingleLeader = SingleLeader { witnesses: ReplicaSet::of(&[2]), ..MAJORITY };
@@ -18,17 +17,14 @@ const ARBITRATED: SingleLeader = SingleLeader { arbiters: ReplicaSet::of(&[2]), 
 const FAILURES: Environment = failures(1, 2).suspected_by(&[0, 1]).at_most_once();
 
 /// Replicas 1 and 3 are removed, and do not learn of it.
-const TWO_ARE_REMOVED_UNAWARE: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Isolate(&[3]),
-        Stage::Succeed(Ask::RemoveReplica(3), 0),
-        Stage::Isolate(&[1, 3]),
-        Stage::Succeed(Ask::RemoveReplica(1), 0),
-        Stage::Reconnect,
-    ]),
-    0,
-)])];
+const TWO_ARE_REMOVED_UNAWARE: &[Client] = &[client(&[prepare![
+    Stage::Succeed(Ask::Write("x", "1"), 0),
+    Stage::Isolate(&[3]),
+    Stage::Succeed(Ask::RemoveReplica(3), 0),
+    Stage::Isolate(&[1, 3]),
+    Stage::Succeed(Ask::RemoveReplica(1), 0),
+    Stage::Reconnect,
+]])];
 
 const SURVIVES: &[(Property<SingleLeader>, Verdict)] = claims! {
     reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;

@@ -4,31 +4,24 @@
 use super::membership::remove;
 use super::*;
 use crate::{AckTimeout, Changing, Notice};
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::{Crash, Stage, prepare};
 
 const IN_ORDER: Environment = CALM.in_order();
 
 /// All replicas have committed a write when replica 2 is lost for good.
-const WRITTEN_BEFORE_A_LOSS: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Crash(2, Crash::Permanent),
-    ]),
-    0,
-)])];
+const WRITTEN_BEFORE_A_LOSS: &[Client] = &[client(&[prepare![
+    Stage::Succeed(Ask::Write("x", "1"), 0),
+    Stage::Crash(2, Crash::Permanent),
+]])];
 
 /// The leader is cut off, and commits the removal of replica 1 alone.
 const DEGRADED_AND_ALONE: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Isolate(&[0]),
-            Stage::Send(Ask::RemoveReplica(1), 0),
-            Stage::TimeOut(0, "AckTimeout"),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Isolate(&[0]),
+        Stage::Send(Ask::RemoveReplica(1), 0),
+        Stage::TimeOut(0, "AckTimeout"),
+    ],
     remove(2, 0),
 ])];
 

@@ -3,8 +3,7 @@
 
 use super::*;
 use crate::{Notice, Persistence, Rejoin};
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::{Crash, Stage, prepare};
 
 /// The disk of replica 2 returns to an older copy, and replica 1 suspects the leader.
 const ONE_FORGETS: Environment =
@@ -32,19 +31,16 @@ const FIVE_IN_DOUBT: SingleLeader =
     SingleLeader { rejoin: Rejoin::InDoubt, notice: Notice::AtOnce, ..SingleLeader::majority(5) };
 
 /// Replica 2 votes for replica 1, and the vote is delayed. Both forget that, and return.
-const A_VOTE_IS_FORGOTTEN: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Copy(1),
-        Stage::Copy(2),
-        Stage::Isolate(&[1, 2]),
-        Stage::Delay(2, 1),
-        Stage::TimeOut(1, "Suspect"),
-        Stage::Crash(1, Crash::Forgetful),
-        Stage::Crash(2, Crash::Forgetful),
-        Stage::Reconnect,
-    ]),
-    0,
-)])];
+const A_VOTE_IS_FORGOTTEN: &[Client] = &[client(&[prepare![
+    Stage::Copy(1),
+    Stage::Copy(2),
+    Stage::Isolate(&[1, 2]),
+    Stage::Delay(2, 1),
+    Stage::TimeOut(1, "Suspect"),
+    Stage::Crash(1, Crash::Forgetful),
+    Stage::Crash(2, Crash::Forgetful),
+    Stage::Reconnect,
+]])];
 
 /// Replicas 1 and 4 stand for election. The first reaches only replica 3, and the second only 0
 /// and 2.
@@ -64,10 +60,8 @@ const STANDS_TWICE: Environment =
     CALM.with_older_copies(1).sparing(&[0]).with_suspicions(2).suspected_by(&[1]);
 
 /// The backup of replica 1 is from before any election.
-const BEFORE_THE_ELECTION: &[Client] = &[
-    client(&[call(&Directive::Prepare(&[Stage::Copy(1)]), 0), write("x", "1", 1)]),
-    client(&[write("x", "2", 1)]),
-];
+const BEFORE_THE_ELECTION: &[Client] =
+    &[client(&[prepare![Stage::Copy(1)], write("x", "1", 1)]), client(&[write("x", "2", 1)])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose synced data";
     "disk-returns-to-an-older-copy"

@@ -2,25 +2,21 @@
 
 use super::*;
 use crate::Truncation;
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::{Crash, Stage, prepare};
 
 /// Replica 0 commits a write, which replica 1 truncates when it restarts. Two later leaders go on
 /// without that write.
 const A_COMMIT_IS_LOST: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Isolate(&[2]),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Isolate(&[0]),
-            Stage::Crash(1, Crash::Clean),
-            Stage::TimeOut(1, "Suspect"),
-            Stage::Succeed(Ask::Write("x", "2"), 1),
-            Stage::Crash(1, Crash::Clean),
-            Stage::TimeOut(2, "Suspect"),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Isolate(&[2]),
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Isolate(&[0]),
+        Stage::Crash(1, Crash::Clean),
+        Stage::TimeOut(1, "Suspect"),
+        Stage::Succeed(Ask::Write("x", "2"), 1),
+        Stage::Crash(1, Crash::Clean),
+        Stage::TimeOut(2, "Suspect"),
+    ],
     write("x", "3", 2),
 ])];
 

@@ -2,7 +2,7 @@
 
 use super::*;
 use holdfast_cluster::script::{Limited, call};
-use holdfast_cluster::{Crash, Custom, Directive, Stage};
+use holdfast_cluster::{Crash, Custom, Stage, prepare};
 
 /// A value for one tick.
 const SET: Step = call(&Limited { key: "x", value: Some("1"), ticks: 1 }, 0);
@@ -27,26 +27,19 @@ const LOCK: Limited = Limited { key: "x", value: Some("1"), ticks: 2 };
 
 /// The clock of replica 1 is ahead from the beginning. A client takes the lock, and reads it at
 /// both replicas.
-const NEXT_CLOCK_IS_AHEAD: &[Client] = &[client(&[
-    call(&Directive::Prepare(&[Stage::SetClock(1, 5)]), 0),
-    call(&LOCK, 0),
-    read("x", 1),
-    read("x", 0),
-])];
+const NEXT_CLOCK_IS_AHEAD: &[Client] =
+    &[client(&[prepare![Stage::SetClock(1, 5)], call(&LOCK, 0), read("x", 1), read("x", 0)])];
 
 /// The leader restarts with a clock that was set ahead while the lock was held. Long before, it has
 /// logged another timestamp.
 const CLOCK_IS_SET_IN_A_RESTART: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Succeed(Ask::Custom(Custom(&Limited { key: "y", ..LOCK })), 0),
-            Stage::Wait(9),
-            Stage::Succeed(Ask::Custom(Custom(&LOCK)), 0),
-            Stage::SetClock(0, 5),
-            Stage::Crash(0, Crash::Clean),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Succeed(Ask::Custom(Custom(&Limited { key: "y", ..LOCK })), 0),
+        Stage::Wait(9),
+        Stage::Succeed(Ask::Custom(Custom(&LOCK)), 0),
+        Stage::SetClock(0, 5),
+        Stage::Crash(0, Crash::Clean),
+    ],
     read("x", 0),
     read("x", 1),
 ])];
@@ -56,19 +49,12 @@ const TIME_PASSES: Environment = failures(1, 1).with_ticks(2).in_order();
 
 /// A key expires while the leader's only follower is cut off.
 const EXPIRED_AT_A_LONE_LEADER: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Isolate(&[1]),
-            Stage::Succeed(Ask::Custom(Custom(&LOCK)), 0),
-            Stage::Wait(3),
-        ]),
-        0,
-    ),
+    prepare![Stage::Isolate(&[1]), Stage::Succeed(Ask::Custom(Custom(&LOCK)), 0), Stage::Wait(3),],
     read("x", 0),
 ])];
 
 /// Both clocks start at 9, and the history records when each request began.
-const AT_NINE: Step = call(&Directive::Prepare(&[Stage::StartClocks(&[9, 9])]), 0);
+const AT_NINE: Step = prepare![Stage::StartClocks(&[9, 9])];
 
 const fn transaction(writes: &'static [(&'static str, &'static str)]) -> Step {
     Step::Ask(Ask::Transact(&[], writes), At::Replica(0))
@@ -159,7 +145,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadli
         SingleLeader::majority(2), CALM.at_most_once().with_ticks(2),
         &[
             client(&[
-                call(&Directive::Prepare(&[Stage::StartClocks(&[200, 200]), Stage::StepWallClock { replica: 0, tick: 1, by: -100 }]), 0),
+                prepare![Stage::StartClocks(&[200, 200]), Stage::StepWallClock { replica: 0, tick: 1, by: -100 }],
                 transact(&[], &[("x", "1"), ("\0expires:x", "+1")], 0),
                 read("x", 0),
             ]),

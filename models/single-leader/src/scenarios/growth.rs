@@ -4,7 +4,7 @@ use super::membership::{MEMBERSHIP_HOLDS, add_replica};
 use super::*;
 use crate::Joining;
 use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, FaultBudget, Stage};
+use holdfast_cluster::{Crash, Directive, FaultBudget, Stage, prepare};
 
 /// Of five, replicas 0, 3 and 4 reach each other through 0 alone, and 1 reaches 2.
 const NEW_ONES_HEAR_ONLY_ZERO: &[(u8, u8)] = &[
@@ -48,7 +48,7 @@ const TWO_MISSES_THE_GROWTH: &[Stage] = &[
 
 /// Replica 3 takes the place of replica 2.
 const TWO_IS_REPLACED: &[Client] = &[
-    client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::Write("x", "1"), 0)]), 0)]),
+    client(&[prepare![Stage::Succeed(Ask::Write("x", "1"), 0)]]),
     client(&[
         call(&Directive::Insist(Ask::RemoveReplica(2), 2), 0),
         call(&Directive::Insist(Ask::AddReplica(3), 2), 0),
@@ -56,8 +56,7 @@ const TWO_IS_REPLACED: &[Client] = &[
 ];
 
 /// Replica 2 is removed, and does not hear of it.
-const TWO_HAS_LEFT: &[Client] =
-    &[client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::RemoveReplica(2), 0)]), 0)])];
+const TWO_HAS_LEFT: &[Client] = &[client(&[prepare![Stage::Succeed(Ask::RemoveReplica(2), 0)]])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
     "one-member-becomes-three" [A60]

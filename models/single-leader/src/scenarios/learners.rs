@@ -3,8 +3,7 @@
 use super::membership::{add_replica, remove};
 use super::*;
 use crate::Joining;
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Directive, Stage};
+use holdfast_cluster::{Stage, prepare};
 
 /// Three members of four replicas.
 const LEARNING: SingleLeader =
@@ -27,7 +26,7 @@ const ADD_AND_WRITE: &[Client] = &[client(&[add_replica(3, 0), write("x", "1", 0
 
 /// A log of ten entries, and a write between the two attempts to add a replica.
 const ADD_WHILE_WRITING: &[Client] = &[client(&[
-    call(&Directive::Prepare(&[Stage::Succeed(Ask::Add("n", 1), 0); 10]), 0),
+    prepare![Stage::Succeed(Ask::Add("n", 1), 0); 10],
     add_replica(2, 0),
     write("x", "1", 0),
     add_replica(2, 0),

@@ -7,7 +7,7 @@ use super::*;
 use crate::config::designs::SYNCHRONOUS;
 use crate::{AckMeans, AckTimeout, Persistence, Rejoin, Truncation, Visibility};
 use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::{Crash, Directive, Stage, prepare};
 
 const IN_ORDER: Environment = CALM.in_order();
 
@@ -17,105 +17,84 @@ const READ_TWICE: &[Client] =
 
 /// Replica 0 has a backup that lacks both other members and an acknowledged write.
 const GROWN_AFTER_THE_BACKUP: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Succeed(Ask::AddReplica(1), 0),
-            Stage::Succeed(Ask::AddReplica(2), 0),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(0),
+        Stage::Succeed(Ask::AddReplica(1), 0),
+        Stage::Succeed(Ask::AddReplica(2), 0),
+    ],
     write("x", "1", 0),
 ])];
 
 /// The controller's backup lists replica 1 as in sync, but the leader evicts it.
 const EVICTED_AFTER_THE_BACKUP: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(2),
-            Stage::Isolate(&[1]),
-            Stage::TimeOut(0, "Evict"),
-            Stage::Crash(2, Crash::Forgetful),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(2),
+        Stage::Isolate(&[1]),
+        Stage::TimeOut(0, "Evict"),
+        Stage::Crash(2, Crash::Forgetful),
+    ],
     write("x", "1", 0),
 ])];
 
 /// Replica 2 votes for replica 1, loses that vote with its disk, and votes for replica 0.
 const TWO_LEADERS_OF_ONE_EPOCH: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(2),
-            Stage::Isolate(&[0]),
-            Stage::Crash(0, Crash::Clean),
-            Stage::TimeOut(1, "Suspect"),
-            Stage::Succeed(Ask::Write("x", "1"), 1),
-            Stage::Isolate(&[1]),
-            Stage::Crash(2, Crash::Forgetful),
-            Stage::TimeOut(0, "Suspect"),
-        ]),
-        0,
-    ),
-    write("x", "2", 0),
-])];
-
-/// The controller appoints replica 2, and loses that with its disk.
-const APPOINTMENT_IS_LOST: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Copy(3),
-        Stage::Isolate(&[0, 1]),
-        Stage::TimeOut(3, "2"),
-        Stage::Send(Ask::Write("x", "2"), 2),
-        Stage::Crash(3, Crash::Forgetful),
-    ]),
-    0,
-)])];
-
-/// Replica 2 loses its vote for replica 1, and tries to recover from replica 0 alone.
-const RECOVERED_BY_THE_DEPOSED: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
+    prepare![
         Stage::Copy(2),
         Stage::Isolate(&[0]),
+        Stage::Crash(0, Crash::Clean),
         Stage::TimeOut(1, "Suspect"),
         Stage::Succeed(Ask::Write("x", "1"), 1),
         Stage::Isolate(&[1]),
         Stage::Crash(2, Crash::Forgetful),
-        Stage::Send(Ask::Write("x", "2"), 0),
-        Stage::TimeOut(0, "AckTimeout"),
-        Stage::Succeed(Ask::Write("x", "3"), 0),
-        Stage::TimeOut(0, "Heartbeat"),
-        Stage::Crash(0, Crash::Clean),
         Stage::TimeOut(0, "Suspect"),
-        Stage::Reconnect,
-    ]),
-    0,
-)])];
+    ],
+    write("x", "2", 0),
+])];
+
+/// The controller appoints replica 2, and loses that with its disk.
+const APPOINTMENT_IS_LOST: &[Client] = &[client(&[prepare![
+    Stage::Copy(3),
+    Stage::Isolate(&[0, 1]),
+    Stage::TimeOut(3, "2"),
+    Stage::Send(Ask::Write("x", "2"), 2),
+    Stage::Crash(3, Crash::Forgetful),
+]])];
+
+/// Replica 2 loses its vote for replica 1, and tries to recover from replica 0 alone.
+const RECOVERED_BY_THE_DEPOSED: &[Client] = &[client(&[prepare![
+    Stage::Copy(2),
+    Stage::Isolate(&[0]),
+    Stage::TimeOut(1, "Suspect"),
+    Stage::Succeed(Ask::Write("x", "1"), 1),
+    Stage::Isolate(&[1]),
+    Stage::Crash(2, Crash::Forgetful),
+    Stage::Send(Ask::Write("x", "2"), 0),
+    Stage::TimeOut(0, "AckTimeout"),
+    Stage::Succeed(Ask::Write("x", "3"), 0),
+    Stage::TimeOut(0, "Heartbeat"),
+    Stage::Crash(0, Crash::Clean),
+    Stage::TimeOut(0, "Suspect"),
+    Stage::Reconnect,
+]])];
 
 /// Replica 0 has two entries at the positions at which replica 1 commits its own.
-const TWO_UNCOMMITTED_ENTRIES: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Isolate(&[0]),
-        Stage::Send(Ask::Write("x", "1"), 0),
-        Stage::Send(Ask::Write("x", "2"), 0),
-        Stage::Succeed(Ask::Write("y", "3"), 1),
-        Stage::Reconnect,
-        Stage::Succeed(Ask::Write("z", "4"), 1),
-    ]),
-    0,
-)])];
+const TWO_UNCOMMITTED_ENTRIES: &[Client] = &[client(&[prepare![
+    Stage::Isolate(&[0]),
+    Stage::Send(Ask::Write("x", "1"), 0),
+    Stage::Send(Ask::Write("x", "2"), 0),
+    Stage::Succeed(Ask::Write("y", "3"), 1),
+    Stage::Reconnect,
+    Stage::Succeed(Ask::Write("z", "4"), 1),
+]])];
 
 /// Replica 0 adds replica 2, but then follows replica 1, whose log lacks that change.
 const OVERWRITTEN_ADDITION: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Isolate(&[1]),
-            Stage::Succeed(Ask::AddReplica(2), 0),
-            Stage::Succeed(Ask::Write("x", "1"), 1),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Isolate(&[1]),
+        Stage::Succeed(Ask::AddReplica(2), 0),
+        Stage::Succeed(Ask::Write("x", "1"), 1),
+        Stage::Reconnect,
+    ],
     read("x", 2),
 ])];
 
@@ -263,19 +242,16 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
     "two-leaders-share-a-follower"
         "Do writes go on if all followers must acknowledge, and a restored replica has elected two leaders of one epoch?"
         SingleLeader { election: Election::Majority, ..of_three(ALL) }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Copy(2),
-                Stage::Isolate(&[0]),
-                Stage::Send(Ask::Write("x", "1"), 0),
-                Stage::Crash(0, Crash::Clean),
-                Stage::TimeOut(1, "Suspect"),
-                Stage::Isolate(&[1]),
-                Stage::Crash(2, Crash::Forgetful),
-                Stage::TimeOut(0, "Suspect"),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Copy(2),
+            Stage::Isolate(&[0]),
+            Stage::Send(Ask::Write("x", "1"), 0),
+            Stage::Crash(0, Crash::Clean),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Isolate(&[1]),
+            Stage::Crash(2, Crash::Forgetful),
+            Stage::TimeOut(0, "Suspect"),
+        ]])];
         violated MAKES_PROGRESS 8;
 
     "forgotten-vote-elects-a-rival"
@@ -342,14 +318,11 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
     "witness-outlives-the-only-copy"
         "Does the cluster serve again if the leader is lost after only the witness has acknowledged a write?"
         SingleLeader { witnesses: ReplicaSet::of(&[2]), ..MAJORITY }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[1]),
-                Stage::Succeed(Ask::Write("x", "1"), 0),
-                Stage::Crash(0, Crash::Permanent),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Crash(0, Crash::Permanent),
+        ]])];
         violated SURVIVORS_SERVE 3;
 
     "witness-outlives-an-erased-entry"
@@ -416,7 +389,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         "Does the cluster serve if an operator removes a running member while another one is lost?"
         MAJORITY, IN_ORDER,
         &[client(&[
-            call(&Directive::Prepare(&[Stage::Crash(2, Crash::Permanent)]), 0),
+            prepare![Stage::Crash(2, Crash::Permanent)],
             call(&Directive::Insist(Ask::RemoveReplica(1), 1), 0),
         ])];
         violated MAKES_PROGRESS 3;

@@ -7,8 +7,8 @@ use super::*;
 use crate::config::designs::SYNCHRONOUS;
 use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{AckTimeout, Eviction, Persistence, Rejoin};
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::workloads::READ_AFTER_A_RESTORE;
+use holdfast_cluster::{Crash, Stage, prepare};
 
 const IN_ORDER: Environment = CALM.in_order();
 
@@ -20,34 +20,28 @@ const HEALS: &[(Property<SingleLeader>, Verdict)] = claims! {
 
 /// Replica 2 is removed while it is cut off, so it still counts itself as a member.
 const REMOVED_UNAWARE: &[Client] = &[client(&[
-    call(&Directive::Prepare(&[Stage::Isolate(&[2]), Stage::Succeed(Ask::RemoveReplica(2), 0)]), 0),
+    prepare![Stage::Isolate(&[2]), Stage::Succeed(Ask::RemoveReplica(2), 0)],
     write("x", "1", 0),
 ])];
 
 /// Replica 2 becomes the only member. Replica 0 knows that, but replica 1 does not.
 const BOTH_ARE_REPLACED: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Isolate(&[1]),
-            Stage::Succeed(Ask::RemoveReplica(1), 0),
-            Stage::Succeed(Ask::AddReplica(2), 0),
-            Stage::Succeed(Ask::RemoveReplica(0), 0),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Isolate(&[1]),
+        Stage::Succeed(Ask::RemoveReplica(1), 0),
+        Stage::Succeed(Ask::AddReplica(2), 0),
+        Stage::Succeed(Ask::RemoveReplica(0), 0),
+    ],
     write("x", "1", 1),
 ])];
 
 /// Replica 1 recovers from a backup, and may then get its later disk back.
-const RESTORED_ONCE: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Copy(1),
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Crash(1, Crash::Forgetful),
-        Stage::Reconnect,
-    ]),
-    0,
-)])];
+const RESTORED_ONCE: &[Client] = &[client(&[prepare![
+    Stage::Copy(1),
+    Stage::Succeed(Ask::Write("x", "1"), 0),
+    Stage::Crash(1, Crash::Forgetful),
+    Stage::Reconnect,
+]])];
 
 const ONLY_THE_REMOVED_TIMES_OUT: Environment = suspicions(1).suspected_by(&[2]).in_order();
 
@@ -58,18 +52,15 @@ const STAYS_REMOVED: &[(Property<SingleLeader>, Verdict)] = claims! {
 };
 
 /// Replica 2 loses the first entry of epoch 2, and gets an entry of epoch 1 in its place.
-const REFILLED_BY_THE_DEPOSED: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Copy(2),
-        Stage::Isolate(&[0]),
-        Stage::TimeOut(1, "Suspect"),
-        Stage::Isolate(&[0, 2]),
-        Stage::Crash(2, Crash::Forgetful),
-        Stage::Send(Ask::Write("x", "1"), 0),
-        Stage::Reconnect,
-    ]),
-    0,
-)])];
+const REFILLED_BY_THE_DEPOSED: &[Client] = &[client(&[prepare![
+    Stage::Copy(2),
+    Stage::Isolate(&[0]),
+    Stage::TimeOut(1, "Suspect"),
+    Stage::Isolate(&[0, 2]),
+    Stage::Crash(2, Crash::Forgetful),
+    Stage::Send(Ask::Write("x", "1"), 0),
+    Stage::Reconnect,
+]])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together again";
     "removed-synchronous-follower-times-out"
@@ -81,7 +72,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Does an acknowledged write survive if a removed asynchronous follower promotes itself?"
         ASYNCHRONOUS, suspicions(1).suspected_by(&[1]).in_order(),
         &[client(&[
-            call(&Directive::Prepare(&[Stage::Isolate(&[1]), Stage::Succeed(Ask::RemoveReplica(1), 0)]), 0),
+            prepare![Stage::Isolate(&[1]), Stage::Succeed(Ask::RemoveReplica(1), 0)],
             write("x", "1", 0),
             write("y", "1", 0),
         ])];
@@ -90,7 +81,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
     "removed-follower-learns-of-its-removal"
         "Does a synchronous follower promote itself if it is removed while it is connected?"
         SYNCHRONOUS.settings, ONLY_THE_REMOVED_TIMES_OUT,
-        &[client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::RemoveReplica(2), 0)]), 0)])];
+        &[client(&[prepare![Stage::Succeed(Ask::RemoveReplica(2), 0)]])];
         reached MEMBERS_CHANGE;
         unreachable ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -98,10 +89,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
     "lone-leader-removes-itself"
         "Does the cluster serve again if a new leader that waits for no follower removes itself while it is cut off?"
         SingleLeader { election: Election::Fenced, eviction: Eviction::Deposed, ..ALL }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[Stage::Isolate(&[0]), Stage::TimeOut(1, "Suspect"), Stage::Send(Ask::RemoveReplica(1), 1)]),
-            0,
-        )])];
+        &[client(&[prepare![Stage::Isolate(&[0]), Stage::TimeOut(1, "Suspect"), Stage::Send(Ask::RemoveReplica(1), 1)]])];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
@@ -116,13 +104,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
     "recovering-follower-is-asked-to-read"
         "Does a follower answer a read from its backup before it has recovered, if followers serve reads?"
         SingleLeader { rejoin: Rejoin::InDoubt, read: ReadRule::FollowerLocal, ..MAJORITY }, IN_ORDER,
-        &[client(&[
-            call(
-                &Directive::Prepare(&[Stage::Copy(1), Stage::Succeed(Ask::Write("x", "1"), 0), Stage::Crash(1, Crash::Forgetful)]),
-                0,
-            ),
-            read("x", 1),
-        ])];
+        READ_AFTER_A_RESTORE;
         reached A_REPLICA_IS_IN_DOUBT, EVERY_CLIENT_IS_DONE;
         holds REGULAR;
 
@@ -138,16 +120,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         SingleLeader { members: ReplicaSet::first(1), compact_after: Some(1), compact_keeping: 0, ..SYNCHRONOUS.settings },
         suspicions(1).suspected_by(&[1]).in_order(),
         &[client(&[
-            call(
-                &Directive::Prepare(&[
-                    Stage::Succeed(Ask::AddReplica(1), 0),
-                    Stage::Isolate(&[1]),
-                    Stage::Succeed(Ask::RemoveReplica(1), 0),
-                    Stage::Succeed(Ask::AddReplica(2), 0),
-                    Stage::Succeed(Ask::RemoveReplica(0), 0),
-                ]),
-                0,
-            ),
+            prepare![
+                Stage::Succeed(Ask::AddReplica(1), 0),
+                Stage::Isolate(&[1]),
+                Stage::Succeed(Ask::RemoveReplica(1), 0),
+                Stage::Succeed(Ask::AddReplica(2), 0),
+                Stage::Succeed(Ask::RemoveReplica(0), 0),
+            ],
             write("x", "1", 1),
         ])];
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
@@ -157,48 +136,39 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Does a write survive if a replica misses its removal, and promotes itself while it is added again?"
         SYNCHRONOUS.settings,
         ONLY_THE_REMOVED_TIMES_OUT,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[2]),
-                Stage::Succeed(Ask::RemoveReplica(2), 0),
-                Stage::Succeed(Ask::Write("x", "1"), 0),
-                Stage::Send(Ask::AddReplica(2), 0),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Isolate(&[2]),
+            Stage::Succeed(Ask::RemoveReplica(2), 0),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Send(Ask::AddReplica(2), 0),
+        ]])];
         claims STAYS_REMOVED;
 
     "second-member-is-added-again-unaware"
         "With majority commits, does a write survive if one of two replicas misses its removal, and promotes itself while it is added again?"
         SingleLeader { election: Election::Anyone, ..SingleLeader::majority(2) },
         suspicions(1).suspected_by(&[1]).in_order(),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[1]),
-                Stage::Succeed(Ask::RemoveReplica(1), 0),
-                Stage::Succeed(Ask::Write("x", "1"), 0),
-                Stage::Send(Ask::AddReplica(1), 0),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::RemoveReplica(1), 0),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Send(Ask::AddReplica(1), 0),
+        ]])];
         claims STAYS_REMOVED;
 
     "undone-joiner-meets-removed-replicas"
         "Does a write reach the only member if removed replicas meet one whose addition was undone?"
         SingleLeader { replicas: 4, members: ReplicaSet::first(2), ..SYNCHRONOUS.settings },
         suspicions(1).suspected_by(&[2]).in_order(),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[1]),
-                Stage::Send(Ask::AddReplica(2), 0),
-                Stage::Isolate(&[2]),
-                Stage::TimeOut(1, "Suspect"),
-                Stage::Succeed(Ask::AddReplica(3), 1),
-                Stage::Succeed(Ask::RemoveReplica(0), 1),
-                Stage::Succeed(Ask::RemoveReplica(1), 1),
-            ]),
-            0,
-        ), write("x", "1", 2)])];
+        &[client(&[prepare![
+            Stage::Isolate(&[1]),
+            Stage::Send(Ask::AddReplica(2), 0),
+            Stage::Isolate(&[2]),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Succeed(Ask::AddReplica(3), 1),
+            Stage::Succeed(Ask::RemoveReplica(0), 1),
+            Stage::Succeed(Ask::RemoveReplica(1), 1),
+        ], write("x", "1", 2)])];
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
@@ -206,16 +176,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Are reads fresh at a replica whose addition was undone, and that then promotes itself?"
         SingleLeader { members: ReplicaSet::first(2), ..SYNCHRONOUS.settings },
         suspicions(1).suspected_by(&[2]).in_order(),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[1]),
-                Stage::Send(Ask::AddReplica(2), 0),
-                Stage::Isolate(&[2]),
-                Stage::TimeOut(1, "Suspect"),
-                Stage::Succeed(Ask::Write("x", "1"), 1),
-            ]),
-            0,
-        ), read("x", 2)])];
+        &[client(&[prepare![
+            Stage::Isolate(&[1]),
+            Stage::Send(Ask::AddReplica(2), 0),
+            Stage::Isolate(&[2]),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Succeed(Ask::Write("x", "1"), 1),
+        ], read("x", 2)])];
         reached EVERY_CLIENT_IS_DONE;
         holds REPLICAS_ARE_WELL_FORMED, REGULAR;
 
@@ -223,38 +190,32 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Can a replica that has missed its removal join again, if the leader was removed and added again too?"
         SYNCHRONOUS.settings,
         IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Succeed(Ask::RemoveReplica(1), 0),
-                Stage::Isolate(&[2]),
-                Stage::Succeed(Ask::RemoveReplica(2), 0),
-                Stage::Succeed(Ask::AddReplica(1), 0),
-                Stage::TimeOut(1, "Suspect"),
-                Stage::Reconnect,
-                Stage::Succeed(Ask::AddReplica(2), 1),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Succeed(Ask::RemoveReplica(1), 0),
+            Stage::Isolate(&[2]),
+            Stage::Succeed(Ask::RemoveReplica(2), 0),
+            Stage::Succeed(Ask::AddReplica(1), 0),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Reconnect,
+            Stage::Succeed(Ask::AddReplica(2), 1),
+        ]])];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS, REPLICAS_RECOVER;
 
     "leaver-meets-a-later-member"
         "Does a former leader follow a new member, if its own removal was overwritten while it was cut off?"
         SingleLeader { election: Election::Anyone, members: ReplicaSet::first(3), ..SingleLeader::majority(4) }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Succeed(Ask::Write("x", "1"), 0),
-                Stage::Isolate(&[0]),
-                Stage::Send(Ask::RemoveReplica(0), 0),
-                Stage::Send(Ask::Write("x", "2"), 0),
-                Stage::Send(Ask::Write("x", "3"), 0),
-                Stage::TimeOut(1, "Suspect"),
-                Stage::Succeed(Ask::AddReplica(3), 1),
-                Stage::TimeOut(3, "Suspect"),
-                Stage::Crash(1, Crash::Permanent),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Isolate(&[0]),
+            Stage::Send(Ask::RemoveReplica(0), 0),
+            Stage::Send(Ask::Write("x", "2"), 0),
+            Stage::Send(Ask::Write("x", "3"), 0),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Succeed(Ask::AddReplica(3), 1),
+            Stage::TimeOut(3, "Suspect"),
+            Stage::Crash(1, Crash::Permanent),
+        ]])];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
@@ -262,24 +223,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Does the cluster serve again if a follower takes over while only the old leader has the entry that removes it?"
         SingleLeader { election: Election::BestReachable, ..of_three(ALL) },
         suspicions(1).suspected_by(&[2]).in_order(),
-        &[client(&[call(&Directive::Prepare(&[Stage::Isolate(&[0]), Stage::Send(Ask::RemoveReplica(2), 0)]), 0)])];
+        &[client(&[prepare![Stage::Isolate(&[0]), Stage::Send(Ask::RemoveReplica(2), 0)]])];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS, REPLICAS_RECOVER;
 
     "candidate-has-missed-a-write"
         "Does a follower stand back if it times out first, and the other follower has a longer log?"
         SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[2]),
-                Stage::Succeed(Ask::Write("x", "1"), 0),
-                Stage::Crash(0, Crash::Permanent),
-                Stage::Reconnect,
-                Stage::TimeOut(2, "Suspect"),
-                Stage::TimeOut(2, "Decide"),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Isolate(&[2]),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Crash(0, Crash::Permanent),
+            Stage::Reconnect,
+            Stage::TimeOut(2, "Suspect"),
+            Stage::TimeOut(2, "Decide"),
+        ]])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         unreachable ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
@@ -287,20 +245,17 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
     "candidate-has-missed-an-epoch"
         "Does the follower with the longest log take over if the other one has missed a whole epoch?"
         SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[2]),
-                Stage::TimeOut(1, "Suspect"),
-                Stage::TimeOut(1, "Decide"),
-                Stage::Succeed(Ask::Write("x", "1"), 1),
-                Stage::Crash(2, Crash::Clean),
-                Stage::Crash(1, Crash::Permanent),
-                Stage::Reconnect,
-                Stage::TimeOut(2, "Suspect"),
-                Stage::TimeOut(2, "Decide"),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Isolate(&[2]),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::TimeOut(1, "Decide"),
+            Stage::Succeed(Ask::Write("x", "1"), 1),
+            Stage::Crash(2, Crash::Clean),
+            Stage::Crash(1, Crash::Permanent),
+            Stage::Reconnect,
+            Stage::TimeOut(2, "Suspect"),
+            Stage::TimeOut(2, "Decide"),
+        ]])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
@@ -312,64 +267,52 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
     "first-leader-returns-with-an-empty-disk"
         "Do writes go on if the first leader loses its disk after a controller has replaced it, and then accepts a write?"
         in_sync(2, 2), controlled(2).in_order(),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::TimeOut(2, "Appoint(ReplicaId(1))"),
-                Stage::Reconnect,
-                Stage::Isolate(&[0]),
-                Stage::Crash(0, Crash::Amnesia),
-                Stage::Send(Ask::Write("x", "1"), 0),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::TimeOut(2, "Appoint(ReplicaId(1))"),
+            Stage::Reconnect,
+            Stage::Isolate(&[0]),
+            Stage::Crash(0, Crash::Amnesia),
+            Stage::Send(Ask::Write("x", "1"), 0),
+        ]])];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
     "deposed-first-leader-returns-empty"
         "Do two of three replicas serve if the first leader loses its disk after an election, and then accepts a write?"
         SingleLeader { rejoin: Rejoin::InDoubt, ..MAJORITY }, IN_ORDER.with_down(&[2]),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::TimeOut(1, "Suspect"),
-                Stage::Isolate(&[0]),
-                Stage::Crash(0, Crash::Amnesia),
-                Stage::Send(Ask::Write("x", "1"), 0),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Isolate(&[0]),
+            Stage::Crash(0, Crash::Amnesia),
+            Stage::Send(Ask::Write("x", "1"), 0),
+        ]])];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
     "only-the-old-leader-can-win"
         "Is a leader elected if candidates do not ask the old one for its vote, but only that one has the longest log?"
         SingleLeader { election: Election::Fenced, replicas: 4, members: ReplicaSet::first(4), ..ALL }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[0, 2]),
-                Stage::Send(Ask::Write("x", "1"), 0),
-                Stage::Isolate(&[0]),
-                Stage::Send(Ask::Write("x", "2"), 0),
-                Stage::TimeOut(1, "Suspect"),
-                Stage::Copy(2),
-                Stage::Crash(2, Crash::Forgetful),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Isolate(&[0, 2]),
+            Stage::Send(Ask::Write("x", "1"), 0),
+            Stage::Isolate(&[0]),
+            Stage::Send(Ask::Write("x", "2"), 0),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Copy(2),
+            Stage::Crash(2, Crash::Forgetful),
+        ]])];
         reached EVERY_CLIENT_IS_DONE;
         holds REPLICAS_ARE_WELL_FORMED, REPLICAS_RECOVER;
 
     "leader-recovers-while-a-member-is-replaced"
         "Does the cluster serve if one of two remaining members has to recover, and only it knows of the third?"
         SingleLeader { rejoin: Rejoin::AlwaysInDoubt, members: ReplicaSet::first(3), ..SingleLeader::majority(4) }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Succeed(Ask::RemoveReplica(2), 0),
-                Stage::Isolate(&[0]),
-                Stage::Send(Ask::AddReplica(3), 0),
-                Stage::Crash(0, Crash::Clean),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Succeed(Ask::RemoveReplica(2), 0),
+            Stage::Isolate(&[0]),
+            Stage::Send(Ask::AddReplica(3), 0),
+            Stage::Crash(0, Crash::Clean),
+        ]])];
         reached A_REPLICA_IS_IN_DOUBT;
         violated SURVIVORS_SERVE 4;
         holds MAKES_PROGRESS;
@@ -401,10 +344,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Does a write survive an election by the old members, if one follower must acknowledge it and that is a new member?"
         SingleLeader { ack: AckRule::Followers(1), members: ReplicaSet::first(3), ..SingleLeader::majority(4) },
         suspicions(1).suspected_by(&[1]).in_order(),
-        &[client(&[call(
-            &Directive::Prepare(&[Stage::Isolate(&[0, 3]), Stage::Send(Ask::AddReplica(3), 0), Stage::Send(Ask::Write("x", "1"), 0)]),
-            0,
-        )])];
+        &[client(&[prepare![Stage::Isolate(&[0, 3]), Stage::Send(Ask::AddReplica(3), 0), Stage::Send(Ask::Write("x", "1"), 0)]])];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
@@ -423,27 +363,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
     "backup-names-a-removed-member"
         "Does the only member serve again if it is restored from a backup that was taken before the other one was removed?"
         SingleLeader::majority(2), IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Copy(1),
-                Stage::Succeed(Ask::RemoveReplica(0), 0),
-                Stage::Crash(1, Crash::Forgetful),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Copy(1),
+            Stage::Succeed(Ask::RemoveReplica(0), 0),
+            Stage::Crash(1, Crash::Forgetful),
+        ]])];
         violated MAKES_PROGRESS 3;
 
     "witness-outlives-a-restored-copy"
         "Does the cluster serve again if its only replica with data is restored from a backup that lacks a write?"
         SingleLeader { witnesses: ReplicaSet::of(&[1]), ..SingleLeader::majority(2) }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Copy(0),
-                Stage::Succeed(Ask::Write("x", "1"), 0),
-                Stage::Crash(0, Crash::Forgetful),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Copy(0),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Crash(0, Crash::Forgetful),
+        ]])];
         violated MAKES_PROGRESS 3;
 
     "majority-restarts-without-disks"
@@ -489,16 +423,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Do replicas converge if a replica that has led is restored from an earlier backup, and promotes itself again?"
         ASYNCHRONOUS, suspicions(1).suspected_by(&[1]).in_order(),
         &[client(&[
-            call(
-                &Directive::Prepare(&[
-                    Stage::Copy(1),
-                    Stage::TimeOut(1, "Suspect"),
-                    Stage::Succeed(Ask::Write("x", "1"), 1),
-                    Stage::Isolate(&[1]),
-                    Stage::Crash(1, Crash::Forgetful),
-                ]),
-                0,
-            ),
+            prepare![
+                Stage::Copy(1),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::Succeed(Ask::Write("x", "1"), 1),
+                Stage::Isolate(&[1]),
+                Stage::Crash(1, Crash::Forgetful),
+            ],
             write("x", "2", 1),
         ])];
         claims HEALS;
@@ -507,21 +438,18 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Do replicas converge if one takes over from a restored leader, is then restored itself, and promotes itself again?"
         of_three(ASYNCHRONOUS), suspicions(1).suspected_by(&[2]).in_order(),
         &[client(&[
-            call(
-                &Directive::Prepare(&[
-                    Stage::Copy(1),
-                    Stage::Copy(2),
-                    Stage::Crash(1, Crash::Forgetful),
-                    Stage::TimeOut(1, "Suspect"),
-                    Stage::TimeOut(2, "Suspect"),
-                    Stage::Succeed(Ask::Write("x", "1"), 2),
-                    Stage::Isolate(&[2]),
-                    Stage::Crash(2, Crash::Forgetful),
-                    Stage::TimeOut(2, "Suspect"),
-                    Stage::Send(Ask::Write("x", "2"), 2),
-                ]),
-                0,
-            ),
+            prepare![
+                Stage::Copy(1),
+                Stage::Copy(2),
+                Stage::Crash(1, Crash::Forgetful),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::TimeOut(2, "Suspect"),
+                Stage::Succeed(Ask::Write("x", "1"), 2),
+                Stage::Isolate(&[2]),
+                Stage::Crash(2, Crash::Forgetful),
+                Stage::TimeOut(2, "Suspect"),
+                Stage::Send(Ask::Write("x", "2"), 2),
+            ],
         ])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, REPLICAS_CONVERGE_WHEN_CALM;
@@ -564,10 +492,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
     "leaving-leader-has-a-veto"
         "Is a leader elected if one follower acknowledges writes, and all restart while only the leader has its own removal?"
         SingleLeader { election: Election::Fenced, ..of_three(ONE_FOLLOWER) }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[Stage::Isolate(&[0]), Stage::Send(Ask::RemoveReplica(0), 0), Stage::RestartAll]),
-            0,
-        )])];
+        &[client(&[prepare![Stage::Isolate(&[0]), Stage::Send(Ask::RemoveReplica(0), 0), Stage::RestartAll]])];
         reached EVERY_CLIENT_IS_DONE;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
@@ -575,16 +500,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Does a pair that syncs lazily serve again if its follower restarts twice, and then gets its earlier disk back unnoticed?"
         SingleLeader { rejoin: Rejoin::Trusted, persistence: Persistence::Lazy, ..SingleLeader::majority(2) },
         IN_ORDER.unnoticed(),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Copy(1),
-                Stage::Crash(1, Crash::Clean),
-                Stage::Crash(1, Crash::Clean),
-                Stage::Reconnect,
-                Stage::Crash(1, Crash::Forgetful),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Copy(1),
+            Stage::Crash(1, Crash::Clean),
+            Stage::Crash(1, Crash::Clean),
+            Stage::Reconnect,
+            Stage::Crash(1, Crash::Forgetful),
+        ]])];
         reached EVERY_CLIENT_IS_DONE;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 

@@ -4,7 +4,7 @@ use super::membership::{add_replica, remove};
 use super::*;
 use crate::AckMeans;
 use holdfast_cluster::script::{Amended, call};
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::{Crash, Stage, prepare};
 
 const fn electing(election: Election, replicas: u8) -> SingleLeader {
     SingleLeader { election, ..SingleLeader::majority(replicas) }
@@ -24,15 +24,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
     "restored-leaver-times-out"
         "Does a leader stay if its predecessor, which has removed itself, is restored from a backup and keeps timing out?"
         electing(Election::BestReachable, 3), suspicions(1).suspected_by(&[0]).in_order(),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Succeed(Ask::RemoveReplica(0), 0),
-                Stage::Copy(0),
-                Stage::Succeed(Ask::Write("x", "1"), 1),
-                Stage::Crash(0, Crash::Forgetful),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Succeed(Ask::RemoveReplica(0), 0),
+            Stage::Copy(0),
+            Stage::Succeed(Ask::Write("x", "1"), 1),
+            Stage::Crash(0, Crash::Forgetful),
+        ]])];
         reached A_REMOVED_REPLICA_STANDS;
         holds MAKES_PROGRESS;
 
@@ -40,7 +37,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
         "Does a deposed leader catch up with the epoch of a restored replica that has won an election while it was being removed?"
         electing(Election::Fenced, 3), suspicions(2).suspected_by(&[1, 2]).in_order(),
         &[client(&[
-            call(&Directive::Prepare(&[Stage::Copy(2), Stage::Crash(2, Crash::Forgetful)]), 0),
+            prepare![Stage::Copy(2), Stage::Crash(2, Crash::Forgetful)],
             remove(2, 0),
         ])];
         reached ANOTHER_REPLICA_LEADS;
@@ -65,15 +62,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
         SingleLeader { ack: AckRule::Followers(1), ..electing(Election::Anyone, 4) },
         suspicions(1).suspected_by(&[2]).in_order(),
         &[client(&[
-            call(
-                &Directive::Prepare(&[
-                    Stage::Isolate(&[2, 3]),
-                    Stage::Succeed(Ask::RemoveReplica(3), 0),
-                    Stage::Succeed(Ask::RemoveReplica(2), 0),
-                    Stage::Succeed(Ask::Write("x", "1"), 0),
-                ]),
-                0,
-            ),
+            prepare![
+                Stage::Isolate(&[2, 3]),
+                Stage::Succeed(Ask::RemoveReplica(3), 0),
+                Stage::Succeed(Ask::RemoveReplica(2), 0),
+                Stage::Succeed(Ask::Write("x", "1"), 0),
+            ],
             remove(0, 2),
             write("x", "2", 2),
         ])];
@@ -123,20 +117,17 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
         "Do the two members converge if two removed replicas were restored from backups, and disturb each election but the last?"
         SingleLeader { ack: AckRule::All, ..electing(Election::Fenced, 4) },
         CALM.in_order().with_older_copies(2).sparing(&[1, 3]),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Copy(0),
-                Stage::Copy(1),
-                Stage::Copy(3),
-                Stage::Succeed(Ask::RemoveReplica(1), 2),
-                Stage::Succeed(Ask::Write("x", "1"), 2),
-                Stage::Succeed(Ask::RemoveReplica(3), 2),
-                Stage::Copy(2),
-                Stage::Crash(1, Crash::Forgetful),
-                Stage::Crash(3, Crash::Forgetful),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Copy(0),
+            Stage::Copy(1),
+            Stage::Copy(3),
+            Stage::Succeed(Ask::RemoveReplica(1), 2),
+            Stage::Succeed(Ask::Write("x", "1"), 2),
+            Stage::Succeed(Ask::RemoveReplica(3), 2),
+            Stage::Copy(2),
+            Stage::Crash(1, Crash::Forgetful),
+            Stage::Crash(3, Crash::Forgetful),
+        ]])];
         reached MEMBERS_CHANGE;
         holds REPLICAS_CONVERGE_WHEN_CALM, REPLICAS_RECOVER;
 };

@@ -3,8 +3,9 @@
 use super::*;
 use crate::single_replica::STEPS_ARE_RIGHT;
 use holdfast_cluster::CrashPoints;
-use holdfast_cluster::script::{call, write_anywhere};
-use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_cluster::script::write_anywhere;
+use holdfast_cluster::workloads::READ_AFTER_A_RESTORE;
+use holdfast_cluster::{Stage, prepare};
 use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_single_leader::{Persistence, Rejoin, Visibility};
 
@@ -57,19 +58,6 @@ const A_CRASH_INTERRUPTS_SAVING: Environment = Environment {
 
 const TWO_AT_THE_LEADER: &[Client] = &[client(&[add("n", 1, 0), add("n", 2, 0)])];
 
-/// Replica 1 is restored from a backup that lacks an acknowledged write, and then gets a read.
-const READ_AFTER_A_RESTORE: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(1),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Crash(1, Crash::Forgetful),
-        ]),
-        0,
-    ),
-    read("x", 1),
-])];
-
 pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
     "leader-crashes-and-comes-back"
         "Is a transaction lost if the leader's process crashes and restarts?"
@@ -82,7 +70,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
         Certification { log: SingleLeader { lag_limit: Some(1), replicas: 3, members: ReplicaSet::first(3), ..beginning_together().log }, ..beginning_together() },
         QUIET.in_order().with_retries(1).with_repeats(1).with_crashes(1).cutting(&[(0, 2)]),
         &[client(&[
-            call(&Directive::Prepare(&[Stage::Isolate(&[2]), Stage::Send(Ask::Write("x", "1"), 0)]), 0),
+            prepare![Stage::Isolate(&[2]), Stage::Send(Ask::Write("x", "1"), 0)],
             write_anywhere("y", "1"),
         ])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;

@@ -3,7 +3,7 @@
 
 use super::*;
 use holdfast_cluster::script::{Expiring, Limited, Transaction, call};
-use holdfast_cluster::{Custom, Directive, Stage};
+use holdfast_cluster::{Custom, Stage, prepare};
 use holdfast_contract::vocabulary::{Only, Timestamp, Until};
 
 /// A value for one tick.
@@ -19,7 +19,7 @@ const EXTEND_AND_READ: &[Client] = &[client(&[SET, EXTEND, read("x", 0)]), clien
 /// Another one sets x with a TTL.
 const TTL_IS_READ_ALONE: &[Client] = &[
     client(&[
-        call(&Directive::Prepare(&[Stage::StartClocks(&[1_800_000_000_000; 2])]), 0),
+        prepare![Stage::StartClocks(&[1_800_000_000_000; 2])],
         call(
             &Transaction::new(
                 &["\0expires:x", "\0expires;", "\0expires\0time", "\0expires\0time?"],
@@ -44,7 +44,7 @@ const TTL_IS_READ_ALONE: &[Client] = &[
 /// One client overwrites a key that has a TTL. Another one reads only that TTL, and writes y.
 const TTL_IS_READ_AND_REMOVED: &[Client] = &[
     client(&[
-        call(&Directive::Prepare(&[Stage::StartClocks(&[1_800_000_000_000; 2])]), 0),
+        prepare![Stage::StartClocks(&[1_800_000_000_000; 2])],
         call(&Limited { key: "x", value: Some("1"), ticks: 2 }, 0),
         write("x", "2", 0),
     ]),
@@ -53,7 +53,7 @@ const TTL_IS_READ_AND_REMOVED: &[Client] = &[
 
 /// A client watches x from a position that replica 1 may not have applied, and then once more.
 const WATCH_IS_AHEAD: &[Client] = &[client(&[
-    call(&Directive::Prepare(&[Stage::StartClocks(&[1_800_000_000_000; 2])]), 0),
+    prepare![Stage::StartClocks(&[1_800_000_000_000; 2])],
     SET,
     write("y", "1", 0),
     read("x", 0),
@@ -64,7 +64,7 @@ const WATCH_IS_AHEAD: &[Client] = &[client(&[
 /// A client writes y twice while it holds the lock x. Another one reads both keys.
 const LAST_WRITE_UNDER_A_LOCK: &[Client] = &[
     client_with_token(&[
-        call(&Directive::Prepare(&[Stage::StartClocks(&[9, 9])]), 0),
+        prepare![Stage::StartClocks(&[9, 9])],
         call(
             &Transaction::new(
                 &[],
@@ -87,16 +87,13 @@ const LOCK: Limited = Limited { key: "x", value: Some("1"), ticks: 2 };
 /// The clock of replica 1 is ahead, but its cluster time lags, because it has restarted long after
 /// the last timestamp. A client takes the lock there, and reads it at both replicas.
 const CLOCKS_DIFFER: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::SetClock(1, 5),
-            Stage::Succeed(Ask::Custom(Custom(&Limited { key: "y", ..LOCK })), 0),
-            Stage::Wait(3),
-            Stage::Crash(1, holdfast_cluster::Crash::Clean),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::SetClock(1, 5),
+        Stage::Succeed(Ask::Custom(Custom(&Limited { key: "y", ..LOCK })), 0),
+        Stage::Wait(3),
+        Stage::Crash(1, holdfast_cluster::Crash::Clean),
+        Stage::Reconnect,
+    ],
     call(&LOCK, 1),
     read("x", 0),
     read("x", 1),
@@ -105,7 +102,7 @@ const CLOCKS_DIFFER: &[Client] = &[client(&[
 /// A key has a deadline that only the clock of replica 1 has passed. A client reads it there, and
 /// at the leader.
 const ONE_CLOCK_IS_PAST_THE_DEADLINE: &[Client] = &[client(&[
-    call(&Directive::Prepare(&[Stage::SetClock(1, 5)]), 0),
+    prepare![Stage::SetClock(1, 5)],
     call(&Expiring::new("x", Some("1"), Until::At(Timestamp(3)), Only::Always, false), 0),
     read("x", 1),
     read("x", 0),
@@ -114,22 +111,19 @@ const ONE_CLOCK_IS_PAST_THE_DEADLINE: &[Client] = &[client(&[
 /// A key has a deadline that only the leader's clock has passed. A client removes the deadline at
 /// replica 1, and reads the key at the leader.
 const PERSIST_AT_A_SLOW_CLOCK: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Succeed(
-                Ask::Custom(Custom(&Expiring::new(
-                    "x",
-                    Some("1"),
-                    Until::At(Timestamp(3)),
-                    Only::Always,
-                    false,
-                ))),
-                0,
-            ),
-            Stage::SetClock(0, 5),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Succeed(
+            Ask::Custom(Custom(&Expiring::new(
+                "x",
+                Some("1"),
+                Until::At(Timestamp(3)),
+                Only::Always,
+                false,
+            ))),
+            0,
+        ),
+        Stage::SetClock(0, 5),
+    ],
     call(&Expiring::new("x", None, Until::Never, Only::IfLimited, false), 1),
     read("x", 0),
 ])];

@@ -2,8 +2,7 @@
 
 use super::*;
 use crate::single_replica::STEPS_ARE_RIGHT;
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Directive, Stage};
+use holdfast_cluster::{Stage, prepare};
 use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_single_leader::{AckTimeout, Eviction, Persistence, Visibility};
 
@@ -39,21 +38,16 @@ const fn appointed() -> Certification {
 }
 
 /// The leader evicts replica 2 from the in-sync set, and then gets a write.
-const EVICTION_AND_WRITE: &[Client] = &[client(&[
-    call(&Directive::Prepare(&[Stage::TimeOut(0, "Evict(ReplicaId(2))")]), 0),
-    write("x", "1", 0),
-])];
+const EVICTION_AND_WRITE: &[Client] =
+    &[client(&[prepare![Stage::TimeOut(0, "Evict(ReplicaId(2))")], write("x", "1", 0)])];
 
 /// Replica 2 misses the writes of `x` and `y`. A read of both keys logs the expiry of `x`.
 const READ_OF_AN_EXPIRED_KEY: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::StartClocks(&[9, 9, 9]),
-            Stage::Isolate(&[2]),
-            Stage::Succeed(Ask::Transact(&[], &[("x", "1"), ("\0expires:x", "+1"), ("y", "1")]), 0),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::StartClocks(&[9, 9, 9]),
+        Stage::Isolate(&[2]),
+        Stage::Succeed(Ask::Transact(&[], &[("x", "1"), ("\0expires:x", "+1"), ("y", "1")]), 0),
+    ],
     Step::Ask(Ask::Transact(&["x", "y"], &[]), At::Any),
 ])];
 

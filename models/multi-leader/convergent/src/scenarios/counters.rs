@@ -1,7 +1,6 @@
 //! Scenarios about counters: whether each increment is counted exactly once.
 
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Ask, Crash, Directive, Stage};
+use holdfast_cluster::{Ask, Crash, Stage, prepare};
 
 use super::*;
 use crate::Propagation;
@@ -21,14 +20,11 @@ const FORGETFUL: Environment = CALM.with_older_copies(1).in_order();
 /// The other replica has an addition that the backup of its author lacks. The author has been
 /// restored from that backup.
 const RESTORED: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Add("n", 1), 0),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(0),
+        Stage::Succeed(Ask::Add("n", 1), 0),
+        Stage::Crash(0, Crash::Forgetful),
+    ],
     add("n", 1, 0),
 ])];
 

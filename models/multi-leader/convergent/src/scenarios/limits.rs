@@ -3,8 +3,9 @@
 use super::sets::by_states;
 use super::*;
 use crate::{Collection, Propagation, SetRule, Topology};
-use holdfast_cluster::script::{call, erase, exclude, include, insert};
-use holdfast_cluster::{Ask, At, Crash, Directive, Stage};
+use holdfast_cluster::script::{erase, exclude, include, insert};
+use holdfast_cluster::workloads::RecoveryWorkloads;
+use holdfast_cluster::{Ask, At, Crash, Stage, prepare};
 
 const MERGING: Convergent = Convergent::keeping_all(2);
 
@@ -12,48 +13,29 @@ const BY_STATES: Convergent = Convergent { propagation: Propagation::States, ..M
 
 /// Replica 2 receives a removal, but not its addition. The other two lose both.
 const ONLY_THE_REMOVAL_IS_LEFT: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Copy(1),
-            Stage::Isolate(&[2]),
-            Stage::Succeed(Ask::Include("s", "a"), 0),
-            Stage::Isolate(&[0]),
-            Stage::Succeed(Ask::Exclude("s", "a"), 1),
-            Stage::Crash(0, Crash::Forgetful),
-            Stage::Crash(1, Crash::Forgetful),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(0),
+        Stage::Copy(1),
+        Stage::Isolate(&[2]),
+        Stage::Succeed(Ask::Include("s", "a"), 0),
+        Stage::Isolate(&[0]),
+        Stage::Succeed(Ask::Exclude("s", "a"), 1),
+        Stage::Crash(0, Crash::Forgetful),
+        Stage::Crash(1, Crash::Forgetful),
+        Stage::Reconnect,
+    ],
     include("s", "b", 0),
 ])];
 
-/// Replica 0 returns to a backup that lacks a write which replica 1 has.
-const RESTORED: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    ),
-    write("y", "1", 0),
-])];
-
 /// Replica 2 is lost for good, and replica 0 returns to a backup with a write that only it has.
-const RECOVERY_WITHOUT_A_PEER: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Isolate(&[0]),
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Copy(0),
-        Stage::Succeed(Ask::Write("y", "1"), 0),
-        Stage::Crash(2, Crash::Permanent),
-        Stage::Crash(0, Crash::Forgetful),
-    ]),
-    0,
-)])];
+const RECOVERY_WITHOUT_A_PEER: &[Client] = &[client(&[prepare![
+    Stage::Isolate(&[0]),
+    Stage::Succeed(Ask::Write("x", "1"), 0),
+    Stage::Copy(0),
+    Stage::Succeed(Ask::Write("y", "1"), 0),
+    Stage::Crash(2, Crash::Permanent),
+    Stage::Crash(0, Crash::Forgetful),
+]])];
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Limits";
     "last-arrival-loses-a-write"
@@ -140,20 +122,20 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Limits";
 
     "unnoticed-copy-reuses-an-id"
         "Do replicas converge if one is restored from a backup without noticing, and accepts a write?"
-        MERGING, ONCE.unnoticed(), RESTORED;
+        MERGING, ONCE.unnoticed(), Convergent::RESTORED_AFTER_A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated REPLICAS_CONVERGE_WHEN_CALM 5;
 
     "winners-allow-no-recovery"
         "Do replicas converge if one is restored from a backup, and their states cannot be merged twice?"
-        Convergent { register: RegisterRule::KeepWinner, ..MERGING }, ONCE, RESTORED;
+        Convergent { register: RegisterRule::KeepWinner, ..MERGING }, ONCE, Convergent::RESTORED_AFTER_A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated REPLICAS_CONVERGE_WHEN_CALM 5;
 
     "dropped-tombstones-allow-no-recovery"
         "Do replicas converge if one is restored from a backup, and their sets drop tombstones?"
         Convergent { set: SetRule::Tombstones, collection: Collection::WhenAllHaveThem, ..MERGING },
-        ONCE, RESTORED;
+        ONCE, Convergent::RESTORED_AFTER_A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated REPLICAS_CONVERGE_WHEN_CALM 5;
 

@@ -1,8 +1,8 @@
 //! Scenarios in which a recovery from a backup meets a second fault.
 
 use super::*;
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Ask, Crash, Directive, Stage};
+use holdfast_cluster::workloads::RecoveryWorkloads;
+use holdfast_cluster::{Ask, Crash, Stage, prepare};
 
 const THREE: Convergent = Convergent::keeping_all(3);
 
@@ -10,133 +10,29 @@ const IN_ORDER: Environment = ONCE.in_order();
 
 const RESTORED: Environment = IN_ORDER.with_older_copies(1);
 
-/// Replica 0 returns to a backup that lacks a write which only it had. It may then get its later
-/// disk back.
-const LATER_BACKUP: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Isolate(&[0]),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
-    write("x", "2", 0),
-])];
-
-/// Both replicas return to their backups at once, and that of replica 0 has a write that it has not
-/// sent.
-const ALL_RESTORED: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Isolate(&[0]),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Copy(0),
-            Stage::Copy(1),
-            Stage::Succeed(Ask::Write("y", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-            Stage::Crash(1, Crash::Forgetful),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
-    read("x", 0),
-])];
-
-/// A recovery gives up two writes of replica 0, and a third write reuses an id. Replica 0 then gets
-/// the disk with the first two back. Replica 2 passes the third on to replica 1, and is restored
-/// too, before replica 0 has asked it.
-const RESTORED_IN_TURN: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Copy(0),
-        Stage::Copy(1),
-        Stage::Copy(2),
-        Stage::Isolate(&[0]),
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Succeed(Ask::Write("x", "2"), 0),
-        Stage::Crash(0, Crash::Forgetful),
-        Stage::Reconnect,
-        Stage::Succeed(Ask::Write("x", "3"), 0),
-        Stage::Isolate(&[0]),
-        Stage::Crash(0, Crash::Forgetful),
-        Stage::Isolate(&[2]),
-        Stage::Crash(1, Crash::Forgetful),
-        Stage::TimeOut(0, "Gossip"),
-        Stage::Isolate(&[0]),
-        Stage::TimeOut(1, "Gossip"),
-        Stage::Isolate(&[1]),
-        Stage::Crash(2, Crash::Forgetful),
-        Stage::TimeOut(0, "Gossip"),
-    ]),
-    0,
-)])];
-
-/// Replicas 0 and 2 return to backups, while a write of replica 0 is in flight from replica 2 to
-/// replica 1.
-const RELAY_IN_FLIGHT: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Copy(2),
-            Stage::Isolate(&[1]),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Isolate(&[0]),
-            Stage::Delay(2, 1),
-            Stage::TimeOut(2, "Gossip"),
-            Stage::TimeOut(2, "Gossip"),
-            Stage::Crash(0, Crash::Forgetful),
-            Stage::Crash(2, Crash::Forgetful),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
-    write("x", "2", 0),
-])];
+impl RecoveryWorkloads for Convergent {
+    const KEY_AMONG_TWO: &'static str = "x";
+    const OTHER_KEY_AMONG_TWO: &'static str = "y";
+    const KEY_AMONG_THREE: &'static str = "x";
+}
 
 /// Replica 0 returns to a backup with a write that it has not sent.
 const UNSENT_IN_THE_BACKUP: &[Client] = &[
-    client(&[call(
-        &Directive::Prepare(&[
-            Stage::Isolate(&[0]),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Write("y", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    )]),
-    client(&[write("z", "1", 1)]),
-];
-
-/// All backups have a write. Replica 1 returns to one from after a recovery, and replica 0 to one
-/// from before it.
-const ONLY_THE_GENERATION: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
+    client(&[prepare![
+        Stage::Isolate(&[0]),
         Stage::Succeed(Ask::Write("x", "1"), 0),
         Stage::Copy(0),
+        Stage::Succeed(Ask::Write("y", "1"), 0),
         Stage::Crash(0, Crash::Forgetful),
-        Stage::Copy(1),
-        Stage::Isolate(&[0]),
-        Stage::Crash(1, Crash::Forgetful),
-        Stage::Crash(0, Crash::Forgetful),
-    ]),
-    0,
-)])];
+    ]]),
+    client(&[write("z", "1", 1)]),
+];
 
 /// Client 0 reads `x` at a replica that has an unsent write of `y`, and writes `x` with that
 /// context after client 1 has.
 const CONTEXT_FROM_BEFORE: &[Client] = &[
     client_with_context(&[
-        call(
-            &Directive::Prepare(&[
-                Stage::Copy(0),
-                Stage::Isolate(&[0]),
-                Stage::Succeed(Ask::Write("y", "1"), 0),
-            ]),
-            0,
-        ),
+        prepare![Stage::Copy(0), Stage::Isolate(&[0]), Stage::Succeed(Ask::Write("y", "1"), 0),],
         read("x", 0),
         Step::Tell(1),
         Step::HearFrom(1),
@@ -148,15 +44,12 @@ const CONTEXT_FROM_BEFORE: &[Client] = &[
 /// Replica 0 has written `x` after a recovery. A client overwrites it twice at replica 1, which has
 /// all updates.
 const CONTEXT_WITHOUT_A_LOSS: &[Client] = &[client_with_context(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Write("y", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-        ]),
-        0,
-    ),
+    prepare![
+        Stage::Copy(0),
+        Stage::Succeed(Ask::Write("y", "1"), 0),
+        Stage::Crash(0, Crash::Forgetful),
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+    ],
     read("x", 1),
     write("x", "2", 1),
     write("x", "3", 1),
@@ -189,26 +82,26 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
 
     "merging-replicas-meet-a-later-backup"
         "Do replicas converge if one returns to a backup, and later to the disk that it had before?"
-        Convergent::keeping_all(2), RESTORED.sparing(&[1]).keeping_disks(), LATER_BACKUP;
+        Convergent::keeping_all(2), RESTORED.sparing(&[1]).keeping_disks(), Convergent::LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
     "merging-replicas-are-restored-in-turn"
         "Does a write survive if all disks are restored in turn, and one backup has a write that an earlier recovery gave up?"
-        THREE, IN_ORDER.keeping_disks(), RESTORED_IN_TURN;
+        THREE, IN_ORDER.keeping_disks(), Convergent::RESTORED_IN_TURN;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 19;
         holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "merging-replicas-are-restored-together"
         "If all replicas return to their backups at once, do they keep a write that only one backup has?"
-        Convergent::keeping_all(2), IN_ORDER, ALL_RESTORED;
+        Convergent::keeping_all(2), IN_ORDER, Convergent::ALL_RESTORED;
         reached A_READ_FINDS_A_VALUE;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
     "merging-replicas-recover-while-a-relay-is-late"
         "Do replicas converge if two recover together while a lost write of one is in flight from the other?"
-        THREE, IN_ORDER.with_repeats(1), RELAY_IN_FLIGHT;
+        THREE, IN_ORDER.with_repeats(1), Convergent::RELAY_IN_FLIGHT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
@@ -222,7 +115,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
     "merging-replicas-keep-a-disk-until-it-is-replaced"
         "Does a replica keep its backup while a peer of a later generation has not yet sent any data?"
         Convergent::keeping_all(2), IN_ORDER.with_repeats(1).with_permanent_crashes(1).sparing(&[0]),
-        ONLY_THE_GENERATION;
+        Convergent::ONLY_THE_GENERATION;
         reached TWO_REPLICAS_ARE_IN_DOUBT;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 

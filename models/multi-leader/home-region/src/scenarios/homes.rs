@@ -1,8 +1,7 @@
 //! Scenarios in which every key stays at its first home region, the one that the key's hash
 //! selects.
 
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Ask, Crash, Directive, Stage};
+use holdfast_cluster::{Ask, Crash, Stage, prepare};
 
 use super::*;
 
@@ -16,14 +15,11 @@ const WRITE_TWICE_AND_READ: &[Client] =
 /// that backup.
 const RESTORED: &[Client] = &[
     client(&[
-        call(
-            &Directive::Prepare(&[
-                Stage::Copy(1),
-                Stage::Succeed(Ask::Write("x", "1"), 1),
-                Stage::Crash(1, Crash::Forgetful),
-            ]),
-            0,
-        ),
+        prepare![
+            Stage::Copy(1),
+            Stage::Succeed(Ask::Write("x", "1"), 1),
+            Stage::Crash(1, Crash::Forgetful),
+        ],
         write("x", "2", 1),
     ]),
     client(&[read("x", 1)]),

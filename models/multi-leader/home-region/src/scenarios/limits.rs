@@ -1,34 +1,18 @@
 //! The counterexamples that `config/limits.rs` names, unless another section has them.
 
 use super::*;
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Ask, Crash, Directive, Stage};
-
-/// The home of `y` and `m` returns to a backup that lacks a write which the other region has.
-const RESTORED: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Write("y", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    ),
-    write("m", "1", 0),
-])];
+use holdfast_cluster::workloads::RecoveryWorkloads;
+use holdfast_cluster::{Ask, Crash, Stage, prepare};
 
 /// Region 2 is lost for good, and region 0 returns to a backup with a write that only it has.
-const RECOVERY_WITHOUT_A_PEER: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Isolate(&[0]),
-        Stage::Succeed(Ask::Write("packet", "1"), 0),
-        Stage::Copy(0),
-        Stage::Succeed(Ask::Write("packet", "2"), 0),
-        Stage::Crash(2, Crash::Permanent),
-        Stage::Crash(0, Crash::Forgetful),
-    ]),
-    0,
-)])];
+const RECOVERY_WITHOUT_A_PEER: &[Client] = &[client(&[prepare![
+    Stage::Isolate(&[0]),
+    Stage::Succeed(Ask::Write("packet", "1"), 0),
+    Stage::Copy(0),
+    Stage::Succeed(Ask::Write("packet", "2"), 0),
+    Stage::Crash(2, Crash::Permanent),
+    Stage::Crash(0, Crash::Forgetful),
+]])];
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Limits";
     "copy-lags-behind-its-home"
@@ -45,7 +29,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Limits";
 
     "unnoticed-copy-reuses-a-number"
         "Do regions converge if one is restored from a backup without noticing, and accepts a write?"
-        HomeRegion::fixed(2), ONCE.unnoticed(), RESTORED;
+        HomeRegion::fixed(2), ONCE.unnoticed(), HomeRegion::RESTORED_AFTER_A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated REPLICAS_CONVERGE_WHEN_CALM 3;
 

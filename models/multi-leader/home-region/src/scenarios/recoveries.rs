@@ -2,7 +2,8 @@
 
 use super::*;
 use holdfast_cluster::script::{Amended, call};
-use holdfast_cluster::{Ask, Crash, Directive, Stage};
+use holdfast_cluster::workloads::RecoveryWorkloads;
+use holdfast_cluster::{Ask, Crash, Stage, prepare};
 
 const THREE: HomeRegion = HomeRegion::fixed(3);
 
@@ -13,120 +14,23 @@ const IN_ORDER: Environment = ONCE.in_order();
 
 const RESTORED: Environment = IN_ORDER.with_older_copies(1);
 
-/// Replica 0 returns to a backup that lacks a write which only it had. It may then get its later
-/// disk back.
-const LATER_BACKUP: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Isolate(&[0]),
-            Stage::Succeed(Ask::Write("y", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
-    write("y", "2", 0),
-])];
-
-/// Both replicas return to their backups at once, and that of replica 0 has a write that it has not
-/// sent.
-const ALL_RESTORED: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Isolate(&[0]),
-            Stage::Succeed(Ask::Write("y", "1"), 0),
-            Stage::Copy(0),
-            Stage::Copy(1),
-            Stage::Succeed(Ask::Write("m", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-            Stage::Crash(1, Crash::Forgetful),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
-    read("y", 0),
-])];
-
-/// Replicas 0 and 2 return to backups, while a write of replica 0 is in flight from replica 2 to
-/// replica 1.
-const RELAY_IN_FLIGHT: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Copy(2),
-            Stage::Isolate(&[1]),
-            Stage::Succeed(Ask::Write("packet", "1"), 0),
-            Stage::Isolate(&[0]),
-            Stage::Delay(2, 1),
-            Stage::TimeOut(2, "Gossip"),
-            Stage::TimeOut(2, "Gossip"),
-            Stage::Crash(0, Crash::Forgetful),
-            Stage::Crash(2, Crash::Forgetful),
-            Stage::Reconnect,
-        ]),
-        0,
-    ),
-    write("packet", "2", 0),
-])];
+impl RecoveryWorkloads for HomeRegion {
+    const KEY_AMONG_TWO: &'static str = "y";
+    const OTHER_KEY_AMONG_TWO: &'static str = "m";
+    const KEY_AMONG_THREE: &'static str = "packet";
+}
 
 /// Replica 0 returns to a backup with a write that it has not sent.
 const UNSENT_IN_THE_BACKUP: &[Client] = &[
-    client(&[call(
-        &Directive::Prepare(&[
-            Stage::Isolate(&[0]),
-            Stage::Succeed(Ask::Write("packet", "1"), 0),
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Write("packet", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    )]),
-    client(&[write("y", "1", 1)]),
-];
-
-/// All backups have a write. Replica 1 returns to one from after a recovery, and replica 0 to one
-/// from before it.
-const ONLY_THE_GENERATION: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Succeed(Ask::Write("y", "1"), 0),
-        Stage::Copy(0),
-        Stage::Crash(0, Crash::Forgetful),
-        Stage::Copy(1),
-        Stage::Isolate(&[0]),
-        Stage::Crash(1, Crash::Forgetful),
-        Stage::Crash(0, Crash::Forgetful),
-    ]),
-    0,
-)])];
-
-/// A recovery gives up two writes of region 0, and a third write reuses a number. Region 0 then
-/// gets the disk with the first two back. Region 2 passes the third on to region 1, and is restored
-/// too, before region 0 has asked it.
-const RESTORED_IN_TURN: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Copy(0),
-        Stage::Copy(1),
-        Stage::Copy(2),
+    client(&[prepare![
         Stage::Isolate(&[0]),
         Stage::Succeed(Ask::Write("packet", "1"), 0),
-        Stage::Succeed(Ask::Write("packet", "2"), 0),
+        Stage::Copy(0),
+        Stage::Succeed(Ask::Write("packet", "1"), 0),
         Stage::Crash(0, Crash::Forgetful),
-        Stage::Reconnect,
-        Stage::Succeed(Ask::Write("packet", "3"), 0),
-        Stage::Isolate(&[0]),
-        Stage::Crash(0, Crash::Forgetful),
-        Stage::Isolate(&[2]),
-        Stage::Crash(1, Crash::Forgetful),
-        Stage::TimeOut(0, "Gossip"),
-        Stage::Isolate(&[0]),
-        Stage::TimeOut(1, "Gossip"),
-        Stage::Isolate(&[1]),
-        Stage::Crash(2, Crash::Forgetful),
-        Stage::TimeOut(0, "Gossip"),
-    ]),
-    0,
-)])];
+    ]]),
+    client(&[write("y", "1", 1)]),
+];
 
 /// A session's token gets further ahead than the writes of a calm period advance the clocks.
 const LONG_SESSION: &[Client] = &[client_with_token(&[write("y", "1", 0); 8])];
@@ -173,26 +77,26 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
 
     "regions-meet-a-later-backup"
         "Do regions converge if one returns to a backup, and later to the disk that it had before?"
-        HomeRegion::fixed(2), RESTORED.sparing(&[1]).keeping_disks(), LATER_BACKUP;
+        HomeRegion::fixed(2), RESTORED.sparing(&[1]).keeping_disks(), HomeRegion::LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
     "regions-are-restored-in-turn"
         "Does a write survive if all regions are restored in turn, and one backup has a write that an earlier recovery gave up?"
-        HomeRegion::fixed(3), IN_ORDER.keeping_disks(), RESTORED_IN_TURN;
+        HomeRegion::fixed(3), IN_ORDER.keeping_disks(), HomeRegion::RESTORED_IN_TURN;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 19;
         holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "regions-are-restored-together"
         "If all regions return to their backups at once, do they keep a write that only one backup has?"
-        HomeRegion::fixed(2), IN_ORDER, ALL_RESTORED;
+        HomeRegion::fixed(2), IN_ORDER, HomeRegion::ALL_RESTORED;
         reached A_READ_FINDS_A_VALUE;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
     "regions-recover-while-a-relay-is-late"
         "Do regions converge if two recover together while a lost write of one is in flight from the other?"
-        THREE, IN_ORDER.with_repeats(1), RELAY_IN_FLIGHT;
+        THREE, IN_ORDER.with_repeats(1), HomeRegion::RELAY_IN_FLIGHT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
@@ -206,27 +110,24 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
     "snapshot-meets-a-recovering-peer"
         "Is a region's snapshot complete if it gets a third region's writes within the state of a recovering one?"
         HomeRegion { read: ReadRule::Snapshot, ..THREE }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Isolate(&[1]),
-                Stage::Succeed(Ask::Write("n", "1"), 2),
-                Stage::Isolate(&[2]),
-                Stage::Succeed(Ask::Write("packet", "1"), 0),
-                Stage::Succeed(Ask::Write("y", "1"), 1),
-                Stage::Copy(0),
-                Stage::Isolate(&[1]),
-                Stage::Succeed(Ask::Write("n", "2"), 2),
-                Stage::Succeed(Ask::Write("n", "3"), 2),
-            ]),
-            0,
-        )])];
+        &[client(&[prepare![
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::Write("n", "1"), 2),
+            Stage::Isolate(&[2]),
+            Stage::Succeed(Ask::Write("packet", "1"), 0),
+            Stage::Succeed(Ask::Write("y", "1"), 1),
+            Stage::Copy(0),
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::Write("n", "2"), 2),
+            Stage::Succeed(Ask::Write("n", "3"), 2),
+        ]])];
         reached A_DOUBT_ENDS;
         holds SNAPSHOTS_ARE_COMPLETE;
 
     "regions-keep-a-disk-until-it-is-replaced"
         "Does a region keep its backup while a peer of a later generation has not yet sent any data?"
         HomeRegion::fixed(2), IN_ORDER.with_repeats(1).with_permanent_crashes(1).sparing(&[0]),
-        ONLY_THE_GENERATION;
+        HomeRegion::ONLY_THE_GENERATION;
         reached TWO_REPLICAS_ARE_IN_DOUBT;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 

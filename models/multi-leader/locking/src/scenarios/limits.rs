@@ -1,35 +1,19 @@
 //! The counterexamples that `config/limits.rs` names, unless another section has them.
 
 use super::*;
-use holdfast_cluster::script::call;
-use holdfast_cluster::{Ask, Crash, Directive, Stage};
+use holdfast_cluster::workloads::READ_AFTER_A_RESTORE;
+use holdfast_cluster::{Ask, Crash, Stage, prepare};
 
 /// Both disks return to backups from before a write.
-const BOTH_RESTORED: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Copy(0),
-        Stage::Copy(1),
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Isolate(&[0]),
-        Stage::Crash(0, Crash::Forgetful),
-        Stage::Crash(1, Crash::Forgetful),
-        Stage::Reconnect,
-    ]),
-    0,
-)])];
-
-/// The disk of replica 1 returns to a backup from before a write.
-const ONE_RESTORED: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(1),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Crash(1, Crash::Forgetful),
-        ]),
-        0,
-    ),
-    read("x", 1),
-])];
+const BOTH_RESTORED: &[Client] = &[client(&[prepare![
+    Stage::Copy(0),
+    Stage::Copy(1),
+    Stage::Succeed(Ask::Write("x", "1"), 0),
+    Stage::Isolate(&[0]),
+    Stage::Crash(0, Crash::Forgetful),
+    Stage::Crash(1, Crash::Forgetful),
+    Stage::Reconnect,
+]])];
 
 pub(super) const SECTION: Section<Locking> = scenarios! { "Limits";
     "every-disk-returns-to-a-backup"
@@ -40,7 +24,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Limits";
 
     "backup-goes-unnoticed"
         "Does every replica show a write if one is restored from a backup without noticing?"
-        Locking::wait_die(2), QUIET.in_order().unnoticed(), ONE_RESTORED;
+        Locking::wait_die(2), QUIET.in_order().unnoticed(), READ_AFTER_A_RESTORE;
         reached EVERY_CLIENT_IS_DONE;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 3, REPLICAS_CONVERGE_WHEN_CALM 3,
             QUORUMS_INTERSECT 3, REGULAR 6, LINEARIZABLE 6;

@@ -1,28 +1,13 @@
 //! Scenarios in which a recovery from a backup meets a second fault.
 
 use super::*;
-use holdfast_cluster::script::call;
-use holdfast_cluster::workloads::ONE_WRITE;
-use holdfast_cluster::{Ask, Crash, Directive, Stage};
+use holdfast_cluster::workloads::{ONE_WRITE, WRITE_AFTER_A_RESTORE};
 
 const THREE: Locking = Locking::wait_die(3);
 
 const IN_ORDER: Environment = QUIET.in_order();
 
 const RESTORED: Environment = IN_ORDER.with_older_copies(1);
-
-/// Replica 0 returns to a backup that lacks a write, and may then get its later disk back.
-const LATER_BACKUP: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Copy(0),
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Crash(0, Crash::Forgetful),
-        ]),
-        0,
-    ),
-    write("x", "2", 0),
-])];
 
 pub(super) const SECTION: Section<Locking> = scenarios! { "Recoveries";
     "locks-meet-a-restore-and-a-crash"
@@ -51,7 +36,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Recoveries";
 
     "locks-meet-a-later-backup"
         "Under locks, does a write survive if a replica returns to a backup, and later to the disk that it had before?"
-        Locking::wait_die(2), RESTORED.sparing(&[1]).keeping_disks(), LATER_BACKUP;
+        Locking::wait_die(2), RESTORED.sparing(&[1]).keeping_disks(), WRITE_AFTER_A_RESTORE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
