@@ -89,8 +89,15 @@ impl Finding {
     #[must_use]
     pub fn new(kind: Kind, trace: Option<&Trace>, end: &End) -> Self {
         let steps = trace.map(|trace| u16::try_from(trace.steps()).unwrap_or(u16::MAX));
-        // Nothing was explored beyond a panic, so a search with one is not exhaustive.
-        let (exhausted, is_witness) = (matches!(end, End::Exhausted), kind == Kind::Witness);
+        let exhausted = match end {
+            End::Exhausted => true,
+            // Nothing was explored beyond a panic.
+            End::Satisfied | End::Truncated(_) | End::Panicked { .. } => false,
+        };
+        let is_witness = match kind {
+            Kind::Witness => true,
+            Kind::Guarantee | Kind::Invariant | Kind::Foundation | Kind::Liveness => false,
+        };
         match steps {
             Some(steps) if is_witness => Self::ReachedIn(steps),
             Some(steps) => Self::Decided(Verdict::Violated { steps }),
