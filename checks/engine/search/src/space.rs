@@ -72,13 +72,6 @@ pub trait Space: Sync {
     /// The node after its clock has ticked, with the violations that this causes.
     fn tick(&self, me: usize, node: u32) -> (u32, u32);
 
-    /// The node once no machine can crash any more, with the violations that this causes. The
-    /// search asks only if some front is [in danger](Front::in_danger).
-    fn leave_danger(&self, me: usize, node: u32) -> (u32, u32) {
-        let _ = me;
-        (node, 0)
-    }
-
     /// The front after a replica's step has sent replies and used up faults.
     fn charge(&self, front: u32, charge: u32) -> Charged;
 

@@ -18,7 +18,6 @@ pub struct Tables {
     pub(crate) steps: boxcar::Vec<Box<[Step]>>,
     pub(crate) arrived: Answers,
     pub(crate) ticked: Answers,
-    pub(crate) out_of_danger: Answers,
     pub(crate) charged: Answers,
     /// The number of computed steps of nodes.
     pub(crate) worked_out: AtomicUsize,
@@ -31,9 +30,6 @@ pub struct Node {
     pub place: u32,
     /// The id of the set of messages.
     pub inbox: u32,
-    /// Whether no machine can crash any more, so that synced and unsynced data need not be
-    /// distinguished.
-    pub out_of_danger: bool,
     /// The id of its list of steps.
     pub(crate) steps: OnceLock<u32>,
 }
@@ -107,8 +103,6 @@ pub struct Front {
     pub may_tick: bool,
     /// Whether faults have ended. Then ticks and timeouts are due.
     pub is_stable: bool,
-    /// Whether a machine can still crash.
-    pub in_danger: bool,
     /// Whether there was a panic: then there are no steps.
     pub has_panicked: bool,
 }
@@ -118,8 +112,6 @@ pub struct Front {
 pub struct Charged {
     /// The id of the resulting front.
     pub front: u32,
-    /// Whether a machine can still crash.
-    pub in_danger: bool,
     /// Whether there was a panic.
     pub has_panicked: bool,
 }
@@ -164,12 +156,12 @@ impl Gate {
 impl Node {
     /// A node without computed steps.
     #[must_use]
-    pub const fn new(place: u32, inbox: u32, out_of_danger: bool) -> Self {
-        Self { place, inbox, out_of_danger, steps: OnceLock::new() }
+    pub const fn new(place: u32, inbox: u32) -> Self {
+        Self { place, inbox, steps: OnceLock::new() }
     }
 
-    const fn key(&self) -> (u32, u32, bool) {
-        (self.place, self.inbox, self.out_of_danger)
+    const fn key(&self) -> (u32, u32) {
+        (self.place, self.inbox)
     }
 }
 
@@ -206,7 +198,6 @@ impl Tables {
             steps: boxcar::Vec::new(),
             arrived: Answers::new(),
             ticked: Answers::new(),
-            out_of_danger: Answers::new(),
             charged: Answers::new(),
             worked_out: AtomicUsize::new(0),
         }

@@ -45,7 +45,7 @@ impl Ring {
 
     fn node(&self, me: usize, count: u32, inbox: u32) -> u32 {
         let (place, inbox) = (self.counts.intern(count), self.inboxes.intern(inbox));
-        self.tables.intern(me, Node::new(place, inbox, true))
+        self.tables.intern(me, Node::new(place, inbox))
     }
 }
 
@@ -93,7 +93,6 @@ impl Space for Ring {
             conditions: Conditions(0),
             may_tick: false,
             is_stable: false,
-            in_danger: false,
             has_panicked: false,
         }
     }
@@ -150,12 +149,8 @@ impl Space for Ring {
         (node, 0)
     }
 
-    fn leave_danger(&self, _: usize, node: u32) -> (u32, u32) {
-        (node, 0)
-    }
-
     fn charge(&self, front: u32, _: u32) -> Charged {
-        Charged { front, in_danger: false, has_panicked: false }
+        Charged { front, has_panicked: false }
     }
 
     fn panicked(&self, front: u32, _: &str) -> u32 {

@@ -231,7 +231,7 @@ impl Parts {
     }
 
     pub(crate) fn node(&self, me: usize, place: u32, inbox: u32) -> u32 {
-        self.tables.intern(me, Node::new(place, inbox, true))
+        self.tables.intern(me, Node::new(place, inbox))
     }
 
     /// The id of the front of `state`.

@@ -72,7 +72,6 @@ impl Space for Parts {
             conditions: conditions_met(budget, partitioned, stable),
             is_stable: stable,
             may_tick: budget.ticks > 0,
-            in_danger: false,
             has_panicked: front.state.panicked.is_some(),
         }
     }
@@ -104,11 +103,7 @@ impl Space for Parts {
         state.budget = state.budget.less(charge.price);
         self.cluster.send(&mut state, charge.replies.iter().cloned());
         state.panicked.clone_from(&charge.panicked);
-        Charged {
-            front: self.front_of(&state),
-            in_danger: false,
-            has_panicked: state.panicked.is_some(),
-        }
+        Charged { front: self.front_of(&state), has_panicked: state.panicked.is_some() }
     }
 
     fn panicked(&self, front: u32, message: &str) -> u32 {

@@ -20,7 +20,7 @@ impl Parts {
             let (own, mut images) = (self.reaction(me, node, action), Vec::new());
             let is_symmetric = self.renamed.others().all(|by| {
                 // A reaction does not depend on the inbox.
-                let image = Node::new(self.renamed_place(node.place, by), node.inbox, true);
+                let image = Node::new(self.renamed_place(node.place, by), node.inbox);
                 let action = self.actions.intern(self.renamed_action(self.actions.get(action), by));
                 images.push([image.place, action, 0]);
                 match (own, self.reaction(self.renamed.replica(me, by), &image, action)) {

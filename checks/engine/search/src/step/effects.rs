@@ -18,8 +18,6 @@ pub(crate) struct Effects<'a> {
     charged: Cache<Charged>,
     /// For each replica and node, the node after a clock tick.
     ticked: Vec<Vec<u32>>,
-    /// For each replica and node, the node once no machine can crash any more.
-    safe: Vec<Vec<u32>>,
     /// Sets of clocks that may tick together, by the readings of all clocks.
     ticking: HashMap<Box<[u64]>, Box<[u32]>, FxBuildHasher>,
     clocks: Vec<u64>,
@@ -35,7 +33,6 @@ impl<'a> Effects<'a> {
             arrived: Cache::new(1 << 13),
             charged: Cache::new(1 << 10),
             ticked: vec![Vec::new(); parts.replicas()],
-            safe: vec![Vec::new(); parts.replicas()],
             ticking: HashMap::default(),
             clocks: Vec::new(),
         }
@@ -77,14 +74,6 @@ impl<'a> Effects<'a> {
         let Self { parts, ticked, .. } = self;
         for (me, ticked) in ticked.iter_mut().enumerate().filter(|(me, _)| clocks & 1 << me != 0) {
             change(ticked, me, row, |node| parts.tick(me as u8, node));
-        }
-    }
-
-    /// Removes the possibility of machine crashes.
-    pub(crate) fn leave_danger(&mut self, row: &mut [u32]) {
-        let Self { parts, safe, .. } = self;
-        for (me, safe) in safe.iter_mut().enumerate() {
-            change(safe, me, row, |node| parts.leave_danger(me as u8, node));
         }
     }
 }

@@ -11,7 +11,7 @@ use super::effects::Effects;
 use super::judge::Judges;
 use super::known::{Known, KnownFront};
 use super::parts::Parts;
-use super::taken::{Moved, Taken, packed, unpacked};
+use super::taken::{Taken, packed, unpacked};
 use crate::silence::each;
 use crate::store::batch::{Batch, Expanded};
 use crate::store::cache::Cache;
@@ -189,9 +189,6 @@ impl<'a> Expander<'a> {
                     letters.push((at, Letter { parcel, to, counts_if_new: step.counts_if_new }));
                 }
                 taken.push(Taken::by_front(parent, step));
-                if front.is.in_danger && !known.front(step.front).is.in_danger {
-                    charges.push((at, OUT_OF_DANGER));
-                }
             } else {
                 let clocks = which & 0xffff;
                 ticks.push((at, clocks));
@@ -225,23 +222,14 @@ impl<'a> Expander<'a> {
     /// Lets clocks tick, and changes fronts by the faults and replies of replicas.
     #[inline(always)]
     fn tick_and_charge<const N: usize>(&mut self, batch: &mut Batch) {
-        let Self { parts, known, effects, taken, ticks, charges, panics, .. } = self;
+        let Self { parts, effects, taken, ticks, charges, panics, .. } = self;
         let front = width::<N>(parts.columns()) - 2;
         each(ticks, panics, |at, clocks| effects.tick(batch.row_mut::<N>(at), *clocks));
         each(charges, panics, |at, charge| {
             let (row, taken) = (batch.row_mut::<N>(at), &mut taken[at as usize]);
-            let mut leaves_danger = *charge == OUT_OF_DANGER;
-            if !leaves_danger {
-                let before = row[front];
-                let after = effects.charge(before, *charge);
-                row[front] = after.front;
-                taken.panicked |= after.has_panicked;
-                leaves_danger = !after.in_danger && known.front(before).is.in_danger;
-            }
-            if leaves_danger {
-                effects.leave_danger(row);
-                taken.moved = Moved::Several;
-            }
+            let after = effects.charge(row[front], *charge);
+            row[front] = after.front;
+            taken.panicked |= after.has_panicked;
         });
     }
 
@@ -314,9 +302,6 @@ fn has_effect(before: &[u32], after: &[u32]) -> bool {
 
 /// Numbers of kinds of steps fit into a byte.
 pub(crate) const KINDS: usize = 256;
-
-/// Stands for a charge that only removes the possibility of machine crashes.
-const OUT_OF_DANGER: u32 = u32::MAX;
 
 /// The position of ticks among the steps of a state.
 pub const TICK: u32 = 7 << 20;

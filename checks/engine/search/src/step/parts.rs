@@ -49,17 +49,12 @@ impl<'a> Parts<'a> {
         self.tables.ticked.get_or([me.into(), node, 0], tick).into()
     }
 
-    pub(crate) fn leave_danger(self, me: u8, node: u32) -> (u32, u32) {
-        let leave = || self.space.leave_danger(usize::from(me), node).into();
-        self.tables.out_of_danger.get_or([me.into(), node, 0], leave).into()
-    }
-
     pub(crate) fn charge(self, front: u32, charge: u32) -> Charged {
-        let [front, flags] = self.tables.charged.get_or([front, charge, 0], || {
-            let Charged { front, in_danger, has_panicked } = self.space.charge(front, charge);
-            [front, u32::from(in_danger) | u32::from(has_panicked) << 1]
+        let [front, has_panicked] = self.tables.charged.get_or([front, charge, 0], || {
+            let Charged { front, has_panicked } = self.space.charge(front, charge);
+            [front, has_panicked.into()]
         });
-        Charged { front, in_danger: flags & 1 != 0, has_panicked: flags & 2 != 0 }
+        Charged { front, has_panicked: has_panicked != 0 }
     }
 
     /// Turns `row` into the state after a panic: nothing else changes, and nothing else is checked.

@@ -43,7 +43,6 @@ pub(super) struct Known<'a> {
     reactions: Vec<Reacted>,
     charged: Table<(u32, u32), u32>,
     ticked: Table<(usize, u32), u32>,
-    out_of_danger: Table<(usize, u32), u32>,
     /// Combinations of nodes, numbered pair by pair.
     combinations: Table<(u32, u32), u32>,
     /// The sets of dependencies that property results have had.
@@ -80,7 +79,6 @@ impl<'a> Known<'a> {
             reactions: Vec::new(),
             charged: Table::default(),
             ticked: Table::default(),
-            out_of_danger: Table::default(),
             combinations: Table::default(),
             dependencies: Vec::new(),
             judged: Table::default(),
@@ -204,10 +202,6 @@ impl<'a> Known<'a> {
 
     pub(super) fn tick(&mut self, me: usize, node: u32) -> u32 {
         *remembered(&mut self.ticked, (me, node), || self.terrain.tick(me, node).0)
-    }
-
-    pub(super) fn leave_danger(&mut self, me: usize, node: u32) -> u32 {
-        *remembered(&mut self.out_of_danger, (me, node), || self.terrain.leave_danger(me, node).0)
     }
 
     fn combination(&mut self, nodes: &[u32]) -> u32 {

@@ -265,7 +265,6 @@ impl<'a> Walker<'a> {
 
     fn apply(&mut self, Choice { offer, by }: Choice, effect: Effect) {
         let (before, replicas) = (self.row.clone(), self.replicas());
-        let was_in_danger = self.front().in_danger;
         self.row[replicas] = effect.front;
         match by {
             By::Replica(_, Some(at))
@@ -277,7 +276,11 @@ impl<'a> Walker<'a> {
             By::Replica(_, Some(at)) if offer.is_loss || self.arrives_once(at) => {
                 _ = self.in_flight.remove(at)
             }
-            By::Clocks(clocks) => self.change_nodes(clocks, Known::tick),
+            By::Clocks(clocks) => {
+                for me in (0..replicas).filter(|me| clocks >> me & 1 == 1) {
+                    self.row[me] = self.known.tick(me, self.row[me]);
+                }
+            }
             By::Replica(..) | By::Front => {}
         }
         if let Some(reaction) = effect.reaction {
@@ -294,18 +297,8 @@ impl<'a> Walker<'a> {
                 }
             }
         }
-        if was_in_danger && !self.front().in_danger {
-            self.change_nodes(u32::MAX, Known::leave_danger);
-        }
         let marks = effect.reaction.map_or(0, |it| self.known.marks(it));
         self.row[replicas + 1] = self.known.judge_step(&before, &self.row) | marks;
-    }
-
-    /// Changes the nodes of the replicas with these bits.
-    fn change_nodes(&mut self, replicas: u32, change: fn(&mut Known<'a>, usize, u32) -> u32) {
-        for me in (0..self.replicas()).filter(|me| replicas >> me & 1 == 1) {
-            self.row[me] = change(&mut self.known, me, self.row[me]);
-        }
     }
 }
 
