@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use holdfast_check::mutation::written::{Fate as Untried, Fault as Listed, about, mirror};
+use holdfast_check::mutation::written::{about, mirror, put_into};
 use holdfast_mutants::{Seeding, Sources, Written, first_error};
 use serde_json::Value;
 
@@ -49,7 +49,7 @@ pub(crate) fn build_with(
     write(root, &copy, sources)?;
     let file = copy.join(&listed.file);
     fs::copy(root.join(&listed.file), &file).map_err(about(&file))?;
-    if let Some(Untried::Unusable(why)) = Listed::from(listed).put_into(&copy)? {
+    if let Some(why) = put_into(listed, &copy)? {
         return Ok(Some(why));
     }
     let built = builder(&copy, scope).output().map_err(|error| format!("cargo: {error}"))?;

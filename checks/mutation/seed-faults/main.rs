@@ -31,7 +31,7 @@ use std::time::Duration;
 use clap::Parser;
 use holdfast_check::explore::cores;
 use holdfast_check::mutation::recorded::{Detections, Seeded};
-use holdfast_check::mutation::written::{Fault as Listed, about};
+use holdfast_check::mutation::written::about;
 use holdfast_mutants::{Fault, Seeding, Sources, Written};
 use holdfast_text::duration;
 
@@ -115,20 +115,12 @@ struct CommandLine {
 }
 
 fn main() -> ExitCode {
-    if std::env::args().nth(1).is_some_and(|word| word == WORK) {
-        return code(worker::work().map(|()| 0));
-    }
-    code(run(&CommandLine::parse()))
-}
-
-fn code(result: Result<u8, String>) -> ExitCode {
-    result.map_or_else(
-        |why| {
-            eprintln!("seed-faults: {why}");
-            ExitCode::from(2)
-        },
-        ExitCode::from,
-    )
+    let is_worker = std::env::args().nth(1).is_some_and(|word| word == WORK);
+    let code = if is_worker { worker::work().map(|()| 0) } else { run(&CommandLine::parse()) };
+    ExitCode::from(code.unwrap_or_else(|why| {
+        eprintln!("seed-faults: {why}");
+        2
+    }))
 }
 
 fn run(command_line: &CommandLine) -> Result<u8, String> {
@@ -138,16 +130,15 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     let scope = selection.scope()?;
     let mut handlers = handlers::handlers(&root)?;
     handlers.retain(|file| scope.includes(file));
-    let written = listed.iter().filter(|fault| scope.includes(&fault.file)).map(Written::from);
+    let written = listed.iter().filter(|fault| scope.includes(&fault.file)).cloned();
     let seeding = Seeding::new(&root, handlers, written.collect());
     if !command_line.rules && !command_line.vectors {
         let unbuilt = seeding.unbuilt()?;
         let faults: Vec<_> = selection.select(&root, &unbuilt)?.all().collect();
         if command_line.list || faults.is_empty() {
-            let code = report::list(&faults, &mut io::stdout().lock())
-                .map_err(|error| error.to_string())?;
+            report::list(&faults, &mut io::stdout().lock()).map_err(|error| error.to_string())?;
             let needless = print_needless(&Harmless::read(&root)?, &scope, &unbuilt, |_| false);
-            return Ok(code.max(needless).max(print_inapplicable(&root, &listed)?));
+            return Ok(needless.max(print_inapplicable(&root, &listed)?));
         }
     }
     let (sources, program) = copy::build(&root, &seeding, &scope)?;
@@ -280,9 +271,9 @@ fn try_stages(
 
 /// Prints the handwritten mutants whose text is not in their file exactly once. Returns the exit
 /// code.
-fn print_inapplicable(root: &Path, listed: &[Listed]) -> Result<u8, String> {
+fn print_inapplicable(root: &Path, listed: &[Written]) -> Result<u8, String> {
     let mut code = 0;
-    for Listed { id, file, find, .. } in listed {
+    for Written { id, file, find, .. } in listed {
         let count =
             std::fs::read_to_string(root.join(file)).map_err(about(file))?.matches(find).count();
         if count != 1 {

@@ -51,13 +51,6 @@ impl Scope {
         let is_needed = |name: &&str| self.0.contains(name) || self.0.contains(&SHARED);
         PROTOCOLS.iter().map(|(_, feature, _)| *feature).filter(is_needed).collect()
     }
-
-    /// The families of their scenarios.
-    pub(crate) fn families(&self) -> Vec<&'static str> {
-        let features = self.features();
-        let compiled = PROTOCOLS.iter().filter(|(_, feature, _)| features.contains(feature));
-        compiled.map(|(.., family)| *family).collect()
-    }
 }
 
 /// The name of the protocol that `file` belongs to.

@@ -71,7 +71,7 @@ impl Reached {
 
     /// The cost of exploring `scenario` without a mutant.
     pub(crate) fn cost(&self, scenario: &str) -> Cost {
-        self.scenarios.get(scenario).map(Cost::of).unwrap_or_default()
+        self.scenarios.get(scenario).map(|reach| reach.cost).unwrap_or_default()
     }
 
     /// The rare functions of the explored scenarios of the tables. `faults` are those of the build.
@@ -105,7 +105,7 @@ impl Reached {
     pub(crate) fn by(&self, fault: u32, wanted: &[&str]) -> Vec<(&str, Cost)> {
         let reach = wanted.iter().filter_map(|name| self.scenarios.get_key_value(*name));
         let reach = reach.filter(|(_, reach)| reach.matters.binary_search(&fault).is_ok());
-        let mut found: Vec<_> = reach.map(|(name, reach)| (&**name, Cost::of(reach))).collect();
+        let mut found: Vec<_> = reach.map(|(name, reach)| (&**name, reach.cost)).collect();
         found.sort_by_key(|(_, cost)| cost.steps);
         found
     }
@@ -129,14 +129,9 @@ impl Reached {
 }
 
 /// The cost of exploring a scenario without a mutant.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Cost {
+    /// The number of its steps.
     pub(crate) steps: usize,
     pub(crate) work: Work,
-}
-
-impl Cost {
-    const fn of(reach: &Reach) -> Self {
-        Self { steps: reach.steps, work: reach.work }
-    }
 }

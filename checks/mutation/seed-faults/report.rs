@@ -22,16 +22,15 @@ pub(crate) enum Listing {
     Survivors,
 }
 
-/// Prints the names of `faults`, and what is wrong. Returns the exit code.
+/// Prints the names of `faults`, and what is wrong.
 ///
 /// # Errors
 /// If that cannot be written.
-pub(crate) fn list(faults: &[&Fault], out: &mut dyn Write) -> io::Result<u8> {
+pub(crate) fn list(faults: &[&Fault], out: &mut dyn Write) -> io::Result<()> {
     for Fault { id, function, what, .. } in faults {
         writeln!(out, "{id} in {function}: {what}")?;
     }
-    writeln!(out, "{} mutants", faults.len())?;
-    Ok(0)
+    writeln!(out, "{} mutants", faults.len())
 }
 
 /// The results of mutants.

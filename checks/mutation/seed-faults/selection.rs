@@ -8,13 +8,12 @@ use clap::Args;
 use holdfast_check::catalog::{Family, families};
 use holdfast_check::change::Changed;
 use holdfast_check::mutation::bounded::quick_scenarios;
-use holdfast_check::mutation::written::{Fault as Listed, about, listed as read};
+use holdfast_check::mutation::written::{about, listed as read};
 use holdfast_scenarios::catalog::runs::RandomRuns;
 use holdfast_scenarios::generated::{SEED, SEPARATOR};
 
 use crate::protocols::{PROTOCOLS, SHARED, Scope, protocol};
-use holdfast_mutants::Fault;
-use holdfast_mutants::{Sources, Written};
+use holdfast_mutants::{Fault, Sources, Written};
 
 /// The faults to try.
 #[derive(Args, Debug)]
@@ -38,7 +37,7 @@ pub(crate) struct Selection {
 }
 
 /// Reads all handwritten mutants.
-pub(crate) fn listed(root: &Path) -> Result<Vec<Listed>, String> {
+pub(crate) fn listed(root: &Path) -> Result<Vec<Written>, String> {
     let folder = root.join("checks/mutation/written");
     let mut files = Vec::new();
     for file in fs::read_dir(&folder).map_err(about(&folder))? {
@@ -119,11 +118,10 @@ pub(crate) fn touched<'a>(
     faults: impl IntoIterator<Item = &'a Fault>,
 ) -> Vec<Family> {
     let touched: BTreeSet<_> = faults.into_iter().map(|fault| protocol(&fault.file)).collect();
-    let compiled = scope.families();
+    let mut features = scope.features();
+    features.retain(|feature| touched.contains(feature) || touched.contains(SHARED));
     let is_wanted = |family: &str| {
-        let of_family = PROTOCOLS.iter().find(|(.., name)| *name == family);
-        let is_touched = of_family.is_some_and(|(_, feature, _)| touched.contains(feature));
-        compiled.contains(&family) && (is_touched || touched.contains(SHARED))
+        PROTOCOLS.iter().any(|(_, feature, name)| *name == family && features.contains(feature))
     };
     families().into_iter().filter(|family| is_wanted(family.name)).collect()
 }

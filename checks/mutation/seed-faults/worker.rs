@@ -17,6 +17,7 @@ use holdfast_scenarios::generated::Generated;
 use holdfast_scenarios::generated::random::{Backlog, Options};
 use serde::{Deserialize, Serialize};
 
+use crate::reached::Cost;
 use crate::replaying::{Done, Replayer, Task};
 
 /// The limit on memory. Handlers with a mutant may fill it.
@@ -66,9 +67,7 @@ pub(crate) struct Reach {
     pub(crate) passed: Vec<u32>,
     /// The mutants that make a difference there.
     pub(crate) matters: Vec<u32>,
-    /// The number of its steps.
-    pub(crate) steps: usize,
-    pub(crate) work: Work,
+    pub(crate) cost: Cost,
 }
 
 /// How a mutant was detected.
@@ -157,7 +156,7 @@ fn answer(entry: &AnyScenario, supervisor: &Supervisor, asked: &Asked) -> Result
         let steps = judgement.exploration.generated.unwrap_or_default();
         return Ok(match judged(entry, &judgement) {
             detected @ Answer::Detected(_) => detected,
-            _ => Answer::Reached(Reach { passed, matters, steps, work }),
+            _ => Answer::Reached(Reach { passed, matters, cost: Cost { steps, work } }),
         });
     };
     holdfast_switch::act(fault);
@@ -205,8 +204,8 @@ fn answer_of_steps(
         let mut taken = Ok(0);
         let holdfast_switch::Reached { passed, matters } =
             holdfast_switch::reached(|| taken = take());
-        let reach =
-            |steps| Answer::Reached(Reach { passed, matters, steps, work: Work::default() });
+        let cost = |steps| Cost { steps, work: Work::default() };
+        let reach = |steps| Answer::Reached(Reach { passed, matters, cost: cost(steps) });
         return taken.map_or_else(Answer::Detected, reach);
     };
     holdfast_switch::act(fault);

@@ -6,16 +6,19 @@ use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use crate::mutation::written::{Fault, about};
+use holdfast_mutants::Written;
+
+use crate::mutation::written::about;
 
 const SYNCED: &str = "SyncPolicy::BeforeRelease";
 
 /// The mutants that delay a sync. `holdfast-mutants` cannot derive them, because its operators do
 /// not depend on types.
-pub(crate) fn delayed_syncs(package: &Path) -> Result<Vec<Fault>, String> {
+pub(crate) fn delayed_syncs(package: &Path) -> Result<Vec<Written>, String> {
     let mut faults = Vec::new();
     for file in handlers(package)? {
-        let text = read(package, &file)?;
+        let path = package.join(&file);
+        let text = fs::read_to_string(&path).map_err(about(&path))?;
         for (at, _) in text.split("#[cfg(test)]").next().unwrap_or_default().match_indices(SYNCED) {
             let line = text[text[..at].rfind('\n').map_or(0, |end| end + 1)..].lines().next();
             let line = line.unwrap_or_default().trim();
@@ -30,21 +33,17 @@ pub(crate) fn delayed_syncs(package: &Path) -> Result<Vec<Fault>, String> {
 
 /// The mutant that puts `new` at `place`. Its search text includes enough preceding lines to be
 /// unique.
-fn edit((file, text): (&Path, &str), place: Range<usize>, new: &str, what: String) -> Fault {
+fn edit((file, text): (&Path, &str), place: Range<usize>, new: &str, what: String) -> Written {
     let mut starts = text[..place.start].rmatch_indices('\n').map(|(end, _)| end + 1);
     let start = starts.find(|start| text.matches(&text[*start..place.end]).count() == 1);
     let (start, line) = (start.unwrap_or(0), text[..place.start].matches('\n').count() + 1);
-    Fault {
+    Written {
         id: format!("{}:{line}", file.file_name().unwrap_or_default().display()),
         what,
         file: file.to_owned(),
         find: text[start..place.end].to_owned(),
         replace: format!("{}{new}", &text[start..place.start]),
     }
-}
-
-fn read(package: &Path, file: &Path) -> Result<String, String> {
-    fs::read_to_string(package.join(file)).map_err(about(&package.join(file)))
 }
 
 /// The sources of `package` that mutants are put into, relative to it.

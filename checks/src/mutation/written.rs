@@ -3,47 +3,16 @@
 
 use std::fs;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
-use holdfast_mutants::Written;
+use holdfast_mutants::{Fault, Written};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct FaultFile {
     #[serde(default)]
-    fault: Vec<Fault>,
-}
-
-/// A handwritten mutant, which is one edit of the sources.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Fault {
-    /// The name by which the command line selects the mutant.
-    pub id: String,
-    /// A description of the bug.
-    pub what: String,
-    /// The source file to edit.
-    pub file: PathBuf,
-    /// The text to replace. It must occur exactly once in the file.
-    pub find: String,
-    /// The replacement text.
-    pub replace: String,
-}
-
-impl From<&Fault> for Written {
-    fn from(fault: &Fault) -> Self {
-        let Fault { id, what, file, find, replace } = fault.clone();
-        Self::new((id, what), file, (find, replace))
-    }
-}
-
-impl From<&Written> for Fault {
-    fn from(written: &Written) -> Self {
-        let Written { id, what, file, find, replace, .. } = written.clone();
-        Self { id, what, file, find, replace }
-    }
+    fault: Vec<Written>,
 }
 
 /// The result of testing a mutant.
@@ -66,7 +35,7 @@ pub enum Fate {
 ///
 /// # Errors
 /// If the file cannot be read or parsed.
-pub fn listed(file: &Path) -> Result<Vec<Fault>, String> {
+pub fn listed(file: &Path) -> Result<Vec<Written>, String> {
     let text = fs::read_to_string(file).map_err(about(file))?;
     let read: FaultFile =
         toml::from_str(&text).map_err(|error| format!("{}: {error}", file.display()))?;
@@ -78,8 +47,8 @@ pub fn listed(file: &Path) -> Result<Vec<Fault>, String> {
 ///
 /// # Errors
 /// If a name matches no mutant.
-pub(crate) fn selected(faults: Vec<Fault>, wanted: &[String]) -> Result<Vec<Fault>, String> {
-    let is_variant = |fault: &Fault, name: &str| {
+pub(crate) fn selected(faults: Vec<Written>, wanted: &[String]) -> Result<Vec<Written>, String> {
+    let is_variant = |fault: &Written, name: &str| {
         fault.id.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
     };
     if let Some(unknown) =
@@ -88,43 +57,24 @@ pub(crate) fn selected(faults: Vec<Fault>, wanted: &[String]) -> Result<Vec<Faul
         return Err(format!("there is no mutant called \"{unknown}\""));
     }
     let is_wanted =
-        |fault: &Fault| wanted.is_empty() || wanted.iter().any(|name| is_variant(fault, name));
+        |fault: &Written| wanted.is_empty() || wanted.iter().any(|name| is_variant(fault, name));
     Ok(faults.into_iter().filter(is_wanted).collect())
 }
 
-impl Fault {
-    /// Applies the edit to a copy of the sources. Returns [`Fate::Unusable`] unless the text to
-    /// replace occurs exactly once.
-    ///
-    /// # Errors
-    /// If a file cannot be read or written.
-    pub fn put_into(&self, copy: &Path) -> Result<Option<Fate>, String> {
-        let file = copy.join(&self.file);
-        let text = fs::read_to_string(&file).map_err(about(&file))?;
-        let count = text.matches(&self.find).count();
-        if count != 1 {
-            return Ok(Some(Fate::Unusable(format!("what it replaces occurs {count} times"))));
-        }
-        fs::write(&file, text.replace(&self.find, &self.replace)).map_err(about(&file))?;
-        Ok(None)
-    }
-}
-
-/// Builds a copy of the sources. Returns [`Fate::Unusable`] if it does not compile.
+/// Applies the edit to a copy of the sources. If the text to replace does not occur exactly once,
+/// returns the reason why the mutant is unusable instead.
 ///
 /// # Errors
-/// If cargo cannot be started.
-pub fn build(copy: &Path, target: &Path, arguments: &[&str]) -> Result<Option<Fate>, String> {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    let built = Command::new(cargo)
-        .args(["build", "--quiet"])
-        .args(arguments)
-        .current_dir(copy)
-        .env("CARGO_TARGET_DIR", target)
-        .output()
-        .map_err(|error| format!("cargo: {error}"))?;
-    let said = || format!("it does not compile: {}", String::from_utf8_lossy(&built.stderr));
-    Ok((!built.status.success()).then(|| Fate::Unusable(said())))
+/// If a file cannot be read or written.
+pub fn put_into(fault: &Written, copy: &Path) -> Result<Option<String>, String> {
+    let file = copy.join(&fault.file);
+    let text = fs::read_to_string(&file).map_err(about(&file))?;
+    let count = text.matches(&fault.find).count();
+    if count != 1 {
+        return Ok(Some(format!("what it replaces occurs {count} times")));
+    }
+    fs::write(&file, text.replace(&fault.find, &fault.replace)).map_err(about(&file))?;
+    Ok(None)
 }
 
 /// Copies a file or a folder, without build results, and with the `other` text of a file if there
@@ -165,18 +115,14 @@ pub fn mirror(
     Ok(())
 }
 
-/// Prints the result of the mutant with this name and description, and returns its exit code.
-pub(crate) fn print_named(
-    (id, what): (&str, &str),
-    fate: &Fate,
-    out: &mut dyn Write,
-) -> io::Result<u8> {
+/// Prints the result of `fault`, and returns its exit code.
+pub(crate) fn print_fate(fault: &Fault, fate: &Fate, out: &mut dyn Write) -> io::Result<u8> {
     let (word, said, code) = match fate {
         Fate::Caught { scenario, because } => ("caught", format!("{scenario}: {because}"), 0),
         Fate::Survived(said) => ("SURVIVED", said.clone(), 1),
         Fate::Unusable(said) => ("UNUSABLE", said.clone(), 2),
     };
-    writeln!(out, "{id:18} {word:8} {what}\n{:28}{said}", "")?;
+    writeln!(out, "{:18} {word:8} {}\n{:28}{said}", fault.id, fault.what, "")?;
     out.flush()?;
     Ok(code)
 }

@@ -9,14 +9,15 @@
 use std::ops::Range;
 use std::path::PathBuf;
 
+use serde::Deserialize;
 use syn::visit::Visit;
 use syn::{Block, File, ImplItemFn, ItemFn, Signature};
 
 use crate::fault::{Edit, Fault, Place};
 
 /// A handwritten mutant, which replaces one piece of text in a source file.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "struct Fault")]
 pub struct Written {
     /// The name by which users select the mutant.
     pub id: String,
@@ -28,18 +29,6 @@ pub struct Written {
     pub find: String,
     /// The replacement, which contains the bug.
     pub replace: String,
-}
-
-impl Written {
-    /// Creates the mutant `id`, which replaces one text by another in `file`.
-    #[must_use]
-    pub fn new(
-        (id, what): (String, String),
-        file: PathBuf,
-        (find, replace): (String, String),
-    ) -> Self {
-        Self { id, what, file, find, replace }
-    }
 }
 
 /// Why a handwritten mutant cannot become a switch.

@@ -70,11 +70,8 @@ pub(super) fn says(words: &Words, of: &Family, statement: &Statement, is_kept: b
             ("answers every request in the end", "can leave requests without an answer for ever")
         }
         name => {
-            return if is_kept {
-                format!("{subject} keeps the promise \"{name}\"")
-            } else {
-                format!("{subject} can break the promise \"{name}\"")
-            };
+            let verb = if is_kept { "keeps" } else { "can break" };
+            return format!("{subject} {verb} the promise \"{name}\"");
         }
     };
     format!("{subject} {}", if is_kept { kept } else { broken })

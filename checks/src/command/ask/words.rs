@@ -199,11 +199,7 @@ mod tests {
             replicas: vec!["primary".to_owned(), "standby a".to_owned()],
             leader: "primary".to_owned(),
             follower: "standby".to_owned(),
-            product: None,
-            promoter: None,
-            proviso: None,
-            design: None,
-            phrases: &[],
+            ..Words::of_family("single-leader")
         };
         assert_eq!(
             words.told("Replica 0 hears from replica 1"),

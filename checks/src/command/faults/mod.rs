@@ -8,13 +8,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use clap::Args;
-use holdfast_mutants::{Fault, Seeding, Written};
+use holdfast_mutants::{Fault, Seeding};
 
 use crate::catalog;
 use crate::change::Changed;
 use crate::error::Failure;
 use crate::mutation::edits::{delayed_syncs, handlers};
-use crate::mutation::written::{Fate, listed, print_named, selected};
+use crate::mutation::written::{Fate, listed, print_fate, selected};
 use crate::verdict::Status;
 use holdfast_text::duration;
 
@@ -93,12 +93,14 @@ impl Faults {
             |fault: &Fault| changed.as_ref().is_none_or(|it| it.meets(&fault.file, &fault.lines));
         let (sources, program) = package.switched(seeding).map_err(Failure::Usage)?;
         let searches = Searches::measure(&Mutant::switched(&program, 0), &package.folder, time);
-        let mut trials = Trials::new(&package.folder, searches.map_err(Failure::Usage)?)?;
+        let searches = searches.map_err(Failure::Usage)?;
+        let questions = Questions::new(&package.folder)?;
+        let mut trials = Trials { searches, questions, codes: Vec::new(), suggested: 0 };
         for (switch, fault) in sources.faults.iter().filter(|(_, fault)| is_wanted(fault)) {
             trials.try_one(fault, Ok(Mutant::switched(&program, *switch)), out)?;
         }
         for (fault, written) in sources.alone.iter().filter(|(fault, _)| is_wanted(fault)) {
-            trials.try_one(fault, package.with(&written.into()).map_err(Failure::Usage)?, out)?;
+            trials.try_one(fault, package.with(written).map_err(Failure::Usage)?, out)?;
         }
         trials.finish(out)
     }
@@ -109,7 +111,7 @@ impl Faults {
             Some(file) => (BTreeSet::new(), selected(listed(file)?, &self.names)?),
             None => (handlers(folder)?, delayed_syncs(folder)?),
         };
-        Ok(Seeding::new(folder, handlers, written.iter().map(Written::from).collect()))
+        Ok(Seeding::new(folder, handlers, written))
     }
 
     /// Runs `seed-faults`, which tests the mutants of the built-in protocols.
@@ -138,11 +140,7 @@ struct Trials<'a> {
     suggested: usize,
 }
 
-impl<'a> Trials<'a> {
-    fn new(folder: &Path, searches: Searches<'a>) -> Result<Self, Failure> {
-        Ok(Self { searches, questions: Questions::new(folder)?, codes: Vec::new(), suggested: 0 })
-    }
-
+impl Trials<'_> {
     /// Explores the scenarios with a mutant, if it could be built, and prints the result.
     fn try_one(
         &mut self,
@@ -154,7 +152,7 @@ impl<'a> Trials<'a> {
             Ok(mutant) => self.searches.fate(mutant).map_err(Failure::Usage)?,
             Err(unusable) => (unusable.clone(), false),
         };
-        self.codes.push(print_named((&fault.id, &fault.what), &fate, out)?);
+        self.codes.push(print_fate(fault, &fate, out)?);
         // If a scenario does not finish, its larger variations would not finish either.
         if is_complete && let (Fate::Survived(_), Ok(mutant)) = (fate, mutant) {
             let missing =

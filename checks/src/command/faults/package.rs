@@ -7,11 +7,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use holdfast_mutants::{Seeding, Sources};
+use holdfast_mutants::{Seeding, Sources, Written};
 use toml::{Table, Value};
 
 use crate::error::Failure;
-use crate::mutation::written::{Fate, Fault, about, build, mirror};
+use crate::mutation::written::{Fate, about, mirror, put_into};
 
 /// The package of this program, and where it was built.
 pub(super) struct Package {
@@ -66,9 +66,8 @@ impl Package {
         });
         let library = if has_library { "holdfast" } else { "holdfast_check" };
         let cargo = || {
-            let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-            cargo.args(["build", "--quiet", "--message-format", "json"]).args(self.flags());
-            cargo.current_dir(self.copy()).env("CARGO_TARGET_DIR", &self.target);
+            let mut cargo = self.cargo();
+            cargo.args(["--message-format", "json"]);
             cargo
         };
         let seeding = seeding.switching_by(format!("::{library}::switch::"));
@@ -78,14 +77,18 @@ impl Package {
 
     /// Builds a separate program for a mutant that cannot be switched at runtime. The inner error
     /// says why the mutant is unusable.
-    pub(super) fn with(&self, fault: &Fault) -> Result<Result<Mutant, Fate>, String> {
+    pub(super) fn with(&self, fault: &Written) -> Result<Result<Mutant, Fate>, String> {
         self.write(&BTreeMap::new())?;
-        let unusable = match fault.put_into(&self.copy())? {
-            None => build(&self.copy(), &self.target, &self.flags())?,
-            unusable => unusable,
-        };
+        if let Some(why) = put_into(fault, &self.copy())? {
+            return Ok(Err(Fate::Unusable(why)));
+        }
+        let built = self.cargo().output().map_err(|error| format!("cargo: {error}"))?;
+        if !built.status.success() {
+            let said = String::from_utf8_lossy(&built.stderr);
+            return Ok(Err(Fate::Unusable(format!("it does not compile: {said}"))));
+        }
         let (_, program) = self.manifest()?;
-        Ok(unusable.map_or(Ok(Mutant { program, switch: None }), Err))
+        Ok(Ok(Mutant { program, switch: None }))
     }
 
     /// Not the folder of `seed-faults`, which may run at the same time with the same `target`.
@@ -93,8 +96,13 @@ impl Package {
         self.target.join("seeded-package")
     }
 
-    fn flags(&self) -> [&str; 2] {
-        ["--profile", if self.profile == "debug" { "dev" } else { &self.profile }]
+    /// The command that builds the copy, with the profile of this program.
+    fn cargo(&self) -> Command {
+        let profile = if self.profile == "debug" { "dev" } else { &self.profile };
+        let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+        cargo.args(["build", "--quiet", "--profile", profile]);
+        cargo.current_dir(self.copy()).env("CARGO_TARGET_DIR", &self.target);
+        cargo
     }
 
     /// The manifest of the copy, and the path of its program.

@@ -147,9 +147,6 @@ fn understood(history: &History) -> String {
 
 /// A reason with a capital letter, unless it begins with a value.
 pub(super) fn sentence(reason: &str) -> String {
-    if !["line ", "transaction "].iter().any(|name| reason.starts_with(name)) {
-        return reason.to_owned();
-    }
-    let mut letters = reason.chars();
-    letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
+    let begins_with_word = ["line ", "transaction "].iter().any(|name| reason.starts_with(name));
+    if begins_with_word { holdfast_text::capitalised(reason) } else { reason.to_owned() }
 }

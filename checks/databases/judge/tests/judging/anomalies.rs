@@ -1,6 +1,6 @@
 //! Tests of small histories of transactions, logs and texts with one anomaly each.
 
-use super::judged;
+use super::{judged, reported};
 use crate::verdicts::{entries, expect, expect_of};
 use holdfast_judge::guarantee::Guarantee as G;
 use holdfast_judge::judgement::{Question, Verdict};
@@ -209,9 +209,7 @@ fn an_aborted_read_names_the_failed_write_of_any_value() {
         let log = format!(
             "0 invoke write {value}\n 0 fail write {value}\n 1 invoke read\n 1 ok read {value}"
         );
-        let mut history = holdfast_judge::formats::parse(&entries(&log)).expect("it can be read");
-        let judgement = holdfast_judge::judge(&mut history, &Question::default()).expect("judged");
-        let report = report::text(&history, &judgement);
+        let report = reported(&entries(&log));
         assert!(report.contains(&format!("{value} is read, and its write failed")), "{report}");
     }
 }
@@ -221,9 +219,7 @@ fn the_manual_shows_the_actual_output() {
     let manual = include_str!("../../../../../spec-docs/tools/judge.md");
     let lost = "0 invoke write 1\n 0 ok write 1\n 1 invoke write 2\n 1 ok write 2\n \
                 2 invoke read\n 2 ok read 1";
-    let mut history = holdfast_judge::formats::parse(&entries(lost)).expect("it can be read");
-    let judgement = holdfast_judge::judge(&mut history, &Question::default()).expect("judged");
-    let report = report::text(&history, &judgement);
+    let report = reported(&entries(lost));
     let (shown, _) = report.split_once("\n\nTested").expect("what was tested is named");
     assert!(manual.contains(shown), "{shown}");
     // The manual's examples of formats can be judged.

@@ -2,12 +2,12 @@
 //! tries every order.
 
 use holdfast_judge::data::Data;
-use holdfast_judge::formats::parse;
 use holdfast_judge::guarantee::Guarantee;
-use holdfast_judge::judge;
 use holdfast_judge::judgement::{Question, Verdict};
 use holdfast_judge::value::Value;
 use proptest::prelude::*;
+
+use super::try_judge;
 
 const KINDS: [Data; 12] = [
     Data::Register,
@@ -168,7 +168,7 @@ fn passes(data: Data, calls: &[Call]) -> (String, bool) {
     let guarantee = is_weak.then_some(Guarantee::Linearizable);
     let initial = (data == Data::Bank).then_some(Value::Int(TOTAL));
     let question = Question { data: Some(data), guarantee, initial, ..Question::default() };
-    let judged = parse(&text).and_then(|mut history| judge(&mut history, &question));
+    let judged = try_judge(&text, &question);
     (text, judged.is_ok_and(|it| *it.overall() == Verdict::Kept))
 }
 

@@ -11,6 +11,8 @@ use holdfast_judge::judge;
 use holdfast_judge::judgement::Question;
 use proptest::prelude::*;
 
+use super::{judged, reported, try_judge};
+
 const HISTORY: &str = "{:process 0, :type :invoke, :f :write, :value \"é\"}\n\
                        {:process 0, :type :ok, :f :write, :value \"é\"}\n\
                        {:process 1, :type :invoke, :f :read, :value nil}\n\
@@ -24,8 +26,7 @@ struct CommandLine {
 }
 
 fn refused(text: &str) -> String {
-    let judged = parse(text).and_then(|mut history| judge(&mut history, &Question::default()));
-    judged.expect_err("the text is no history").to_string()
+    try_judge(text, &Question::default()).expect_err("the text is no history").to_string()
 }
 
 #[test]
@@ -49,8 +50,7 @@ fn encodings_and_line_ends_make_no_difference() {
     ];
     for bytes in variants {
         let text = decode(bytes).expect("the text can be decoded");
-        let mut history = parse(&text).expect("the history can be read");
-        let judgement = judge(&mut history, &Question::default()).expect("judged");
+        let judgement = judged(&text, &Question::default());
         assert_eq!(judgement.tested, "1 write, 1 read", "{text}");
     }
 }
@@ -102,8 +102,7 @@ fn invalid_input_is_reported_with_its_line() {
 fn a_guarantee_of_another_kind_of_data_is_refused() {
     let guarantee = Some(holdfast_judge::guarantee::Guarantee::Serializable);
     let question = Question { guarantee, ..Question::default() };
-    let mut history = parse(HISTORY).expect("the history can be read");
-    let refused = judge(&mut history, &question).expect_err("registers have no transactions");
+    let refused = try_judge(HISTORY, &question).expect_err("registers have no transactions");
     assert!(refused.to_string().contains("`serializable` is no question for register histories"));
 }
 
@@ -264,12 +263,7 @@ fn report(operations: &[(&str, &str, &str)]) -> String {
     let entries = operations.iter().map(|(f, value, end)| {
         format!("{{:process 0, :f :{f}, :value {value}, :type :invoke}}\n{{:process 0, :f :{f}, {end}}}\n")
     });
-    let mut history = parse(&entries.collect::<String>()).expect("it is a history");
-    let judgement = judge(&mut history, &Question::default()).expect("it can be judged");
-    holdfast_judge::report::text(&history, &judgement)
-        .split_whitespace()
-        .collect::<Vec<_>>()
-        .join(" ")
+    reported(&entries.collect::<String>()).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]

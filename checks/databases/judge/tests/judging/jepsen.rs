@@ -1,21 +1,12 @@
 //! Tests of Jepsen's conventions for keys and times, and of the length of explanations.
 
-use holdfast_judge::formats::parse;
-use holdfast_judge::judge;
-use holdfast_judge::judgement::Question;
-use holdfast_judge::report::text;
+use super::reported;
 
 /// An operation of `process` that is invoked with one value and answers another.
 fn ok(process: usize, f: &str, asked: &str, answer: &str) -> String {
     let line =
         |kind, value| format!("{{:process {process}, :type :{kind}, :f :{f}, :value {value}}}\n");
     line("invoke", asked) + &line("ok", answer)
-}
-
-fn report(history: &str) -> String {
-    let mut history = parse(history).expect("the history can be read");
-    let judgement = judge(&mut history, &Question::default()).expect("it can be judged");
-    text(&history, &judgement)
 }
 
 #[test]
@@ -32,7 +23,7 @@ fn a_read_that_is_invoked_with_nil_has_the_key_of_its_answer() {
         (swaps, "[1 10]", "broken"),
         (signed, "[1 10]", "broken"),
     ] {
-        let report = report(&(before + &ok(3, "read", "nil", answer)));
+        let report = reported(&(before + &ok(3, "read", "nil", answer)));
         assert!(report.starts_with(verdict), "{answer}: {report}");
     }
 }
@@ -49,7 +40,7 @@ fn nanoseconds_since_the_start_are_no_times_of_day() {
         ];
         let timed =
             history.lines().zip(times).map(|(line, at)| format!("{{:time {at}, {}\n", &line[1..]));
-        let report = report(&timed.collect::<String>());
+        let report = reported(&timed.collect::<String>());
         let is_time_of_day = |word: &str| word.matches(':').count() == 2;
         assert!(report.starts_with("broken") && !report.split(' ').any(is_time_of_day), "{report}");
     }
@@ -72,6 +63,6 @@ fn a_long_explanation_is_cut_in_the_middle() {
                 .expect("two lines")
         })
         .unzip();
-    let report = report(&(invoked + &answered));
+    let report = reported(&(invoked + &answered));
     assert!(report.lines().count() < 50 && report.contains("484 more operations"), "{report}");
 }

@@ -3,9 +3,9 @@
 use std::fmt::Write;
 use std::time::{Duration, Instant};
 
-use holdfast_judge::formats::parse;
-use holdfast_judge::judge;
 use holdfast_judge::judgement::{Question, Verdict};
+
+use super::judged;
 
 /// Transactions that each read an old value and write a new one, so that nothing tells the order of
 /// the writes.
@@ -34,8 +34,7 @@ fn transactions_end_undecided_when_their_time_or_memory_is_spent() {
         memory: Some(1 << 20),
         ..Question::default()
     };
-    let mut history = parse(&text).expect("the history can be read");
-    let judgement = judge(&mut history, &question).expect("it can be judged");
+    let judgement = judged(&text, &question);
     let undecided = |reason: &str| reason.contains("time or memory") || reason.contains("limit");
     let spent = judgement.answers.iter().filter(
         |answer| matches!(&answer.verdict, Verdict::Undecided(reason) if undecided(reason)),

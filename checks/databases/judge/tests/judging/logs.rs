@@ -1,9 +1,9 @@
 //! Tests of logs as many different test clients write them: each is judged rightly, or refused.
 
-use holdfast_judge::formats::parse;
-use holdfast_judge::judge;
 use holdfast_judge::judgement::Question;
 use holdfast_judge::report::word;
+
+use super::try_judge;
 
 const LOGS: &str = concat!(include_str!("logs.txt"), "\n", include_str!("printed.txt"));
 
@@ -19,7 +19,7 @@ fn logs_of_any_test_client_are_judged_rightly() {
         };
         for (begins_with_any, expected) in verdicts {
             let question = Question { begins_with_any, ..Question::default() };
-            let judged = parse(text).and_then(|mut history| judge(&mut history, &question));
+            let judged = try_judge(text, &question);
             let found = judged.as_ref().map_or("refused", |judged| word(judged.overall()));
             if found != expected {
                 wrong.push(format!("{title}: {found}, {judged:?}"));

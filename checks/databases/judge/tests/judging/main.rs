@@ -17,8 +17,10 @@ mod verdicts;
 
 use holdfast_judge::formats::parse;
 use holdfast_judge::guarantee::Guarantee;
+use holdfast_judge::input::Unusable;
 use holdfast_judge::judge;
-use holdfast_judge::judgement::{Judgement, Question, Verdict};
+use holdfast_judge::judgement::{Judgement, Question};
+use holdfast_judge::report;
 use proptest::prelude::ProptestConfig;
 
 /// A configuration with `all` random cases under the feature `long-tests`, and a tenth of them
@@ -27,19 +29,25 @@ fn cases(all: u32) -> ProptestConfig {
     ProptestConfig::with_cases(if cfg!(feature = "long-tests") { all } else { all / 10 })
 }
 
+/// The judgement of a history in a file format, or why the history is refused.
+fn try_judge(text: &str, question: &Question) -> Result<Judgement, Unusable> {
+    judge(&mut parse(text)?, question)
+}
+
 /// The judgement of a history in a file format.
 fn judged(text: &str, question: &Question) -> Judgement {
+    try_judge(text, question).expect("the history can be read and judged")
+}
+
+/// The text report about a history in a file format.
+fn reported(text: &str) -> String {
     let mut history = parse(text).expect("the history can be read");
-    judge(&mut history, question).expect("the history can be judged")
+    let judgement = judge(&mut history, &Question::default()).expect("the history can be judged");
+    report::text(&history, &judgement)
 }
 
 /// The verdict about one guarantee, in a word.
 fn verdict(judgement: &Judgement, guarantee: Guarantee) -> &'static str {
     let answer = judgement.answers.iter().find(|answer| answer.guarantee == guarantee);
-    match answer.map(|answer| &answer.verdict) {
-        Some(Verdict::Kept) => "kept",
-        Some(Verdict::Broken(_)) => "broken",
-        Some(Verdict::Undecided(_)) => "undecided",
-        None => "not judged",
-    }
+    answer.map_or("not judged", |answer| report::word(&answer.verdict))
 }

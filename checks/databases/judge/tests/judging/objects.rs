@@ -118,12 +118,11 @@ proptest! {
 
     #[test]
     fn values_written_once_agree_with_every_order(
-        calls in calls(prop_oneof![
+        mut calls in calls(prop_oneof![
             3 => (0_u32..4).prop_map(Step::Read),
             2 => Just(Step::Write(0)),
         ])
     ) {
-        let mut calls = calls;
         for (value, call) in (1..).zip(&mut calls) {
             if let Step::Write(written) = &mut call.step {
                 *written = value;
@@ -134,13 +133,12 @@ proptest! {
 
     #[test]
     fn counters_agree_with_every_order(
-        calls in calls(prop_oneof![
+        mut calls in calls(prop_oneof![
             (-1_i64..3).prop_map(Step::Add),
             (-1_i64..5).prop_map(Step::Sum),
             (-1_i32..3, -1_i64..5).prop_map(|(amount, sum)| Step::AddTo(amount, sum)),
         ])
     ) {
-        let mut calls = calls;
         // Without an answer, no sum is known.
         let unanswered = calls.iter_mut().filter(|call| call.end.is_none());
         unanswered.for_each(|call| call.step = call.step.unobserved());
@@ -149,14 +147,13 @@ proptest! {
 
     #[test]
     fn counters_that_are_set_agree_with_every_order(
-        calls in calls(prop_oneof![
+        mut calls in calls(prop_oneof![
             (-1_i64..3).prop_map(Step::Add),
             (-1_i64..5).prop_map(Step::Sum),
             (0_i64..3).prop_map(Step::Reset),
             (-1_i32..3, -1_i64..5).prop_map(|(amount, sum)| Step::AddTo(amount, sum)),
         ])
     ) {
-        let mut calls = calls;
         let unanswered = calls.iter_mut().filter(|call| call.end.is_none());
         unanswered.for_each(|call| call.step = call.step.unobserved());
         agree(&Gauge(Counter { initial: 0 }), &calls)?;

@@ -22,7 +22,7 @@ fn recorded(steps: &[Step], unique: bool, unknown: bool) -> (String, History) {
     for (client, second_key, kind, value) in steps.iter().copied() {
         let session = sessions[client];
         let key = if second_key { "y" } else { "x" };
-        let mut line = |kind: &str, f: &str, value: &str| {
+        let mut line = |kind: &str, f: &str, key: &str, value: &str| {
             text += &format!(
                 "{{:process {session}, :type :{kind}, :f :{f}, :key :{key}, :value {value}}}\n"
             );
@@ -38,28 +38,23 @@ fn recorded(steps: &[Step], unique: bool, unknown: bool) -> (String, History) {
                 _ => ("read", Operation::Read { key: Key::from(key) }),
             };
             let shown = if f == "write" { written.to_string() } else { "nil".to_owned() };
-            line("invoke", f, &shown);
+            line("invoke", f, key, &shown);
             pending[client] = Some((history.invoke(session, operation), key, f, written));
             continue;
         };
-        let mut line = |kind: &str, value: &str| {
-            text += &format!(
-                "{{:process {session}, :type :{kind}, :f :{f}, :key :{key}, :value {value}}}\n"
-            );
-        };
         if unknown && kind % 5 == 4 {
-            line("info", "nil");
+            line("info", f, key, "nil");
             history.complete(id, Outcome::Indeterminate);
             // The client continues as another session.
             sessions[client] = sessions.iter().max().unwrap_or(&0) + 1;
         } else if f == "write" {
-            line("ok", &written.to_string());
+            line("ok", f, key, &written.to_string());
             history.complete(id, Outcome::Done);
         } else {
             let newest = if unique { next - 10 } else { 3 };
             let found = i64::from(value) % (newest + 1);
             let found = (found > 0).then(|| if unique { next - found } else { found });
-            line("ok", &found.map_or("nil".to_owned(), |found| found.to_string()));
+            line("ok", f, key, &found.map_or("nil".to_owned(), |found| found.to_string()));
             history.complete(id, Outcome::Found(found.map(Value::from)));
         }
     }

@@ -75,7 +75,7 @@ fn of_properties(product: &Product, mut items: Vec<Item>) -> Vec<Item> {
     if product.name == "kafka" && items.iter().any(is_of_a_broker) {
         for item in &mut items {
             if let Item::Pair(Pair { line, name, .. }) = item
-                && spelling::is_skipped_by_brokers(name)
+                && spelling::NOT_OF_BROKERS.contains(&name.as_str())
             {
                 *item = Item::Skipped(*line, name.clone(), "A broker skips it in its file".into());
             }

@@ -60,18 +60,13 @@ const NAMES: &[(&str, &str, &str)] = &[
 ];
 
 /// Kafka's settings of topics, clients and the cluster, which a broker skips in its file.
-const NOT_OF_BROKERS: [&str; 5] = [
+pub(super) const NOT_OF_BROKERS: [&str; 5] = [
     "acks",
     "producer.acks",
     "replication.factor",
     "flush.messages",
     "eligible.leader.replicas.version",
 ];
-
-/// Whether a Kafka broker skips `name` in its file, although it is a setting.
-pub(super) fn is_skipped_by_brokers(name: &str) -> bool {
-    NOT_OF_BROKERS.contains(&name)
-}
 
 /// The names of `setting` in the files of `product`.
 fn names(product: &Product, setting: &Setting) -> Vec<String> {

@@ -12,14 +12,11 @@ pub(super) struct Leaf {
 }
 
 impl Leaf {
-    /// The names from `depth` on, joined by dots.
-    pub(super) fn name(&self, depth: usize) -> String {
-        let names = self.path[depth..].iter().filter(|name| !name.starts_with('#'));
-        names.map(String::as_str).collect::<Vec<_>>().join(".")
-    }
-
+    /// The value, with the names from `depth` on joined by dots.
     pub(super) fn pair(&self, depth: usize) -> Pair {
-        Pair { line: self.line, name: self.name(depth), value: self.value.clone() }
+        let names = self.path[depth..].iter().filter(|name| !name.starts_with('#'));
+        let name = names.map(String::as_str).collect::<Vec<_>>().join(".");
+        Pair { line: self.line, name, value: self.value.clone() }
     }
 }
 

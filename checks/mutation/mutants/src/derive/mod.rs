@@ -37,7 +37,7 @@ pub(crate) fn derive(
 ) -> Switched {
     let mut switches = Switches::new(file, text, first, refused);
     switches.visit_file(syntax);
-    switches.into_switched()
+    switches.switched
 }
 
 #[cfg(test)]

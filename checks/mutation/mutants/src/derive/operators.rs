@@ -2,13 +2,12 @@
 
 use std::mem;
 
-use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
 use syn::{
-    AttrStyle, Attribute, BinOp, Block, Expr, ExprBinary, ExprClosure, ExprIf, ExprLoop,
-    ExprMethodCall, ExprStruct, ExprWhile, ImplItemFn, ItemFn, ItemImpl, ItemMod, Lit, Member,
-    PatGuard, Signature, Stmt,
+    AttrStyle, Attribute, BinOp, Block, Expr, ExprBinary, ExprIf, ExprLoop, ExprMethodCall,
+    ExprStruct, ExprWhile, ImplItemFn, ItemFn, ItemImpl, ItemMod, Lit, Member, PatGuard, Signature,
+    Stmt,
 };
 
 use super::switches::Switches;
@@ -255,14 +254,12 @@ impl<'a> Visit<'a> for Switches<'a> {
 
     fn visit_expr_method_call(&mut self, call: &'a ExprMethodCall) {
         let method = call.method.to_string();
-        let arguments: &Punctuated<Expr, _> = &call.args;
-        match (&*method, arguments.first()) {
+        match (&*method, call.args.first()) {
             ("max", Some(other)) => self.choose(call, other, "larger"),
             ("min", Some(other)) => self.choose(call, other, "smaller"),
             (asking, Some(Expr::Closure(closure))) if ASKING.contains(&asking) => {
                 self.visit_expr(&call.receiver);
-                let ExprClosure { body, .. } = closure;
-                self.decide(body, &BOTH);
+                self.decide(&closure.body, &BOTH);
             }
             _ => visit::visit_expr_method_call(self, call),
         }

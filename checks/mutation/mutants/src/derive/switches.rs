@@ -23,7 +23,7 @@ pub(super) struct Switches<'a> {
     /// The function that is visited, and its lines.
     pub(super) function: String,
     pub(super) lines: RangeInclusive<usize>,
-    switched: Switched,
+    pub(super) switched: Switched,
 }
 
 impl<'a> Switches<'a> {
@@ -36,10 +36,6 @@ impl<'a> Switches<'a> {
         let switched = Switched::default();
         let (function, lines) = (String::new(), 1..=1);
         Self { file, text, first, refused, function, lines, switched }
-    }
-
-    pub(super) fn into_switched(self) -> Switched {
-        self.switched
     }
 
     /// The code of `node` on one line.

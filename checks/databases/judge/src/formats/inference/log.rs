@@ -100,8 +100,7 @@ fn intervals(
     let (mut ends, mut is_numbered, mut others) = (0, false, Vec::new());
     let has_holders = schema.has_holders();
     while let Some((line, map)) = entries.next()? {
-        let mut record = Record::default();
-        record.fill(line, map, schema)?;
+        let mut record = Record::new(line, map, schema)?;
         let Some(call) = call_of(&record, schema)? else {
             others.push(line);
             continue;
@@ -324,8 +323,7 @@ fn events(
     let (txn, nothing): (Rc<str>, Rc<str>) = ("txn".into(), "".into());
     let (pairs_ids, has_functions) = (schema.pairs_ids, schema.has(Role::Function));
     while let Some((line, map)) = entries.next()? {
-        let mut record = Record::default();
-        record.fill(line, map, schema)?;
+        let mut record = Record::new(line, map, schema)?;
         let mut kind = match record.end {
             _ if record.begins => Kind::Begin,
             Some(end) => Kind::End(end),

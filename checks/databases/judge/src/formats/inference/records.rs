@@ -76,25 +76,20 @@ impl Record {
         self.end.unwrap_or(if is_answered { End::Ok } else { silence })
     }
 
-    /// Reads the fields of a map into an empty record.
-    pub(crate) fn fill(
-        &mut self,
-        line: u32,
-        map: Value,
-        schema: &mut Schema,
-    ) -> Result<(), Unusable> {
+    /// Reads the fields of a map.
+    pub(crate) fn new(line: u32, map: Value, schema: &mut Schema) -> Result<Self, Unusable> {
         let Value::Map(fields) = map else {
             return Err(Unusable::expected(line, "a map for each entry", &map.to_string()));
         };
-        self.line = line;
-        self.read(fields, schema, false)?;
-        self.guess(&mut schema.meanings);
-        let error = self.error.clone();
-        self.settle(schema.clock)?;
-        if self.error.is_nil() && endings::is_absence(&error) {
+        let mut record = Self { line, ..Self::default() };
+        record.read(fields, schema, false)?;
+        record.guess(&mut schema.meanings);
+        let error = record.error.clone();
+        record.settle(schema.clock)?;
+        if record.error.is_nil() && endings::is_absence(&error) {
             schema.absences.entry(error.to_string()).or_insert(line);
         }
-        Ok(())
+        Ok(record)
     }
 
     /// Reads fields. In an answer, the value is what was read.

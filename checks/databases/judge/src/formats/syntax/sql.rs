@@ -124,28 +124,26 @@ impl<'t> Tokens<'t> {
 /// The statement in a text, if it reads or writes one row.
 pub(crate) fn parse(text: &str) -> Option<Statement> {
     let mut tokens = Tokens { all: tokens(text), at: 0, parameters: 0 };
-    let statement = match tokens.next()?.to_lowercase().as_str() {
-        "select" => select(&mut tokens)?,
-        "update" => update(&mut tokens)?,
-        "insert" | "replace" | "upsert" => insert(&mut tokens)?,
-        "delete" => {
-            tokens.takes("from").then_some(())?;
-            let table = Value::text(&name(tokens.next()?));
-            let (key, _) = tokens.condition(None)?;
-            Statement { function: "delete", table, column: None, key, value: None, expected: None }
-        }
-        _ => return None,
-    };
-    Some(statement)
+    match tokens.next()?.to_lowercase().as_str() {
+        "select" => select(&mut tokens),
+        "update" => update(&mut tokens),
+        "insert" | "replace" | "upsert" => insert(&mut tokens),
+        "delete" => from_where(&mut tokens, "delete"),
+        _ => None,
+    }
 }
 
 fn select(tokens: &mut Tokens<'_>) -> Option<Statement> {
-    let column = name(tokens.next()?);
+    let column = Some(name(tokens.next()?)).filter(|column| column != "*");
+    Some(Statement { column, ..from_where(tokens, "read")? })
+}
+
+/// The rest of a `SELECT` or a `DELETE`: `FROM kv WHERE k = 1`.
+fn from_where(tokens: &mut Tokens<'_>, function: &'static str) -> Option<Statement> {
     tokens.takes("from").then_some(())?;
     let table = Value::text(&name(tokens.next()?));
     let (key, _) = tokens.condition(None)?;
-    let column = (column != "*").then_some(column);
-    Some(Statement { function: "read", table, column, key, value: None, expected: None })
+    Some(Statement { function, table, column: None, key, value: None, expected: None })
 }
 
 fn update(tokens: &mut Tokens<'_>) -> Option<Statement> {
