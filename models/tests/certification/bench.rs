@@ -70,3 +70,9 @@ pub(super) fn transact_unless(
         unchanged: unchanged.iter().map(|(key, at)| (Key::from(*key), LogPosition(*at))).collect(),
     }
 }
+
+/// A client asks replica `me`, and all messages are delivered.
+pub(super) fn run(bench: &mut Bench, me: u8, client: u64, request: u64, operation: Operation) {
+    bench.ask(me, client, request, operation);
+    bench.deliver();
+}

@@ -1,6 +1,6 @@
 //! Tests of which of several concurrent transactions commit.
 
-use super::bench::{Bench, Copies, over_one_leader, transact, transact_unless, write};
+use super::bench::{Bench, Copies, over_one_leader, run, transact, transact_unless, write};
 use holdfast_certification::{Certificate, Certification};
 use holdfast_contract::vocabulary::{Outcome, Refusal, Value};
 
@@ -14,8 +14,7 @@ fn start(certificate: Certificate) -> Bench {
 fn of_two_concurrent_writes_to_a_key_the_first_in_the_log_commits() {
     let mut bench = start(Certificate::Writes);
     bench.ask(1, 5, 1, transact(&[], &[("x", "2"), ("y", "2")]));
-    bench.ask(0, 6, 1, write("x", "1"));
-    bench.deliver();
+    run(&mut bench, 0, 6, 1, write("x", "1"));
     assert_eq!(bench.heard(), [(6, Outcome::Done), (5, ABORTED)]);
     for replica in 0..2 {
         assert_eq!(bench.value(replica, "x"), Some(Value::from("1")));
@@ -33,8 +32,7 @@ fn read_sets_are_certified_only_where_the_rule_says_so() {
     ] {
         let mut bench = start(certificate);
         bench.ask(1, 5, 1, transact(&["x"], &[("y", "2")]));
-        bench.ask(0, 6, 1, write("x", "1"));
-        bench.deliver();
+        run(&mut bench, 0, 6, 1, write("x", "1"));
         assert_eq!(bench.heard(), [(6, Outcome::Done), (5, outcome)], "{certificate:?}");
     }
 }
@@ -43,19 +41,16 @@ fn read_sets_are_certified_only_where_the_rule_says_so() {
 fn a_register_required_unchanged_is_certified_under_every_rule() {
     let mut bench = start(Certificate::Writes);
     bench.ask(1, 5, 1, transact_unless(&[], &[("y", "2")], &[("x", 0)]));
-    bench.ask(0, 6, 1, write("x", "1"));
-    bench.deliver();
+    run(&mut bench, 0, 6, 1, write("x", "1"));
     assert_eq!(bench.heard(), [(6, Outcome::Done), (5, ABORTED)]);
-    bench.ask(1, 5, 2, transact_unless(&[], &[("y", "2")], &[("x", 1)]));
-    bench.deliver();
+    run(&mut bench, 1, 5, 2, transact_unless(&[], &[("y", "2")], &[("x", 1)]));
     assert_eq!(bench.heard(), [(5, Outcome::Transacted(Vec::new()))]);
 }
 
 #[test]
 fn a_read_only_transaction_is_aborted_at_once_if_a_required_register_has_changed() {
     let mut bench = start(Certificate::Writes);
-    bench.ask(0, 6, 1, write("x", "1"));
-    bench.deliver();
+    run(&mut bench, 0, 6, 1, write("x", "1"));
     bench.heard();
     bench.ask(1, 5, 1, transact_unless(&["x"], &[], &[("x", 1)]));
     bench.ask(1, 5, 2, transact_unless(&["x"], &[], &[("x", 1), ("x", 0)]));

@@ -1,6 +1,6 @@
 //! Tests of which snapshot a transaction reads, and of what the replica submits to the log.
 
-use super::bench::{Bench, Copies, add, over_one_leader, read, transact_unless, write};
+use super::bench::{Bench, Copies, add, over_one_leader, read, run, transact_unless, write};
 use holdfast_certification::{Certificate, Certification, Message, Safeguard};
 use holdfast_contract::protocol::{Effects, Persist, Protocol, SyncPolicy};
 use holdfast_contract::vocabulary::Timestamp;
@@ -11,8 +11,7 @@ use holdfast_contract::vocabulary::{
 /// Two replicas that have x = 1 at position 1.
 fn start(certificate: Certificate) -> Bench {
     let mut bench = Bench::start(Certification { certificate, ..over_one_leader(2) });
-    bench.ask(0, 1, 1, write("x", "1"));
-    bench.deliver();
+    run(&mut bench, 0, 1, 1, write("x", "1"));
     bench.heard();
     bench
 }
@@ -58,8 +57,7 @@ fn single_updates_are_transactions() {
 #[test]
 fn an_impossible_addition_is_decided_in_the_log_too() {
     let mut bench = start(Certificate::Writes);
-    bench.ask(0, 1, 2, write("n", "many"));
-    bench.deliver();
+    run(&mut bench, 0, 1, 2, write("n", "many"));
     bench.heard();
     bench.ask(1, 5, 1, add(1));
     assert!(bench.heard().is_empty(), "elsewhere it may be a number");
@@ -92,8 +90,7 @@ fn readers_see_no_transaction_before_its_place_in_the_log() {
         let without = all.safeguards.without(Safeguard::PlaceAwaited);
         let safeguards = if is_awaited { all.safeguards } else { without };
         let mut bench = Bench::start(Certification { safeguards, ..all });
-        bench.ask(0, 1, 1, write("x", "1"));
-        bench.deliver();
+        run(&mut bench, 0, 1, 1, write("x", "1"));
         bench.ask(1, 5, 1, write("x", "2"));
         bench.heard();
         bench.ask(1, 6, 1, read("x"));
@@ -105,11 +102,9 @@ fn readers_see_no_transaction_before_its_place_in_the_log() {
 fn the_deletion_of_another_key_does_not_abort_a_transaction_that_watches_an_absent_one() {
     let mut bench = Bench::start(over_one_leader(2));
     for (request, operation) in [(1, write("y", "1")), (2, Operation::Delete { key: "y".into() })] {
-        bench.ask(0, 1, request, operation);
-        bench.deliver();
+        run(&mut bench, 0, 1, request, operation);
     }
-    bench.ask(1, 2, 1, transact_unless(&[], &[("z", "1")], &[("x", 0)]));
-    bench.deliver();
+    run(&mut bench, 1, 2, 1, transact_unless(&[], &[("z", "1")], &[("x", 0)]));
     assert_eq!(bench.value(1, "z"), Some("1".into()));
 }
 

@@ -1,7 +1,7 @@
 //! Tests of transactions on keys with TTLs: which keys are checked for conflicts before such a
 //! transaction commits.
 
-use super::bench::{Bench, over_one_leader, read, transact, transact_unless, write};
+use super::bench::{Bench, over_one_leader, read, run, transact, transact_unless, write};
 use holdfast_certification::{Certificate, Certification};
 use holdfast_contract::vocabulary::{
     Executed, Key, LogPosition, Only, Operation, Outcome, Refusal, ReplicaId, Timed, Timestamp,
@@ -17,8 +17,7 @@ fn limit(key: &str, value: Option<&str>, ticks: u64) -> Operation {
 /// What replica 1 submits for `operation` at time `now`. The key `x` expires at time 5.
 fn submitted(certificate: Certificate, now: u64, operation: Operation) -> Executed {
     let mut bench = Bench::start(Certification { certificate, ..over_one_leader(2) });
-    bench.ask(0, 1, 1, limit("x", Some("1"), 5));
-    bench.deliver();
+    run(&mut bench, 0, 1, 1, limit("x", Some("1"), 5));
     bench.replicas[1].now = Timestamp(now);
     bench.ask(1, 2, 1, operation);
     bench.replicas[1].pending.values().next().expect("it is submitted").clone()
@@ -64,8 +63,7 @@ fn the_deletion_of_an_absent_key_is_certified_beside_an_expired_key() {
 #[test]
 fn a_transaction_that_commits_at_one_replica_is_not_refused_by_one_with_a_faster_clock() {
     let mut bench = Bench::start(over_one_leader(2));
-    bench.ask(0, 1, 1, limit("x", Some("1"), 5));
-    bench.deliver();
+    run(&mut bench, 0, 1, 1, limit("x", Some("1"), 5));
     bench.heard();
     bench.replicas[1].now = Timestamp(6);
     for replica in [0, 1] {
@@ -79,8 +77,7 @@ fn a_transaction_that_commits_at_one_replica_is_not_refused_by_one_with_a_faster
 fn with_an_expired_key() -> Bench {
     let mut bench = Bench::start(over_one_leader(2));
     for (request, operation) in [(1, limit("x", Some("1"), 5)), (2, write("y", "1"))] {
-        bench.ask(0, 1, request, operation);
-        bench.deliver();
+        run(&mut bench, 0, 1, request, operation);
     }
     bench.heard();
     bench.replicas[1].now = Timestamp(6);
@@ -96,8 +93,7 @@ fn a_read_that_finds_an_expired_key_logs_no_value_and_is_answered_when_it_is_rep
     for (operation, expected) in
         [(read.clone(), &behind), (write("y", "2"), &behind), (read, &found)]
     {
-        bench.ask(1, 2, 1, operation);
-        bench.deliver();
+        run(&mut bench, 1, 2, 1, operation);
         assert_eq!(bench.heard(), [(2, expected.clone())]);
     }
 }
@@ -121,8 +117,7 @@ fn a_condition_on_a_key_that_was_overwritten_fails_without_the_log() {
 fn a_repeated_read_whose_answer_is_in_the_log_gets_that_answer() {
     let (mut bench, read) = (with_an_expired_key(), transact(&["x"], &[]));
     for (client, operation) in [(2, read.clone()), (3, write("x", "2")), (2, read)] {
-        bench.ask(1, client, 1, operation);
-        bench.deliver();
+        run(&mut bench, 1, client, 1, operation);
     }
     assert_eq!(bench.heard().last(), Some(&(2, Outcome::Transacted(vec![None]))));
 }
@@ -132,8 +127,7 @@ fn with_an_absolute_deadline() -> (Bench, Operation) {
     let (key, value, until) = (Key::from("x"), Some(Value::from("1")), Until::At(Timestamp(5)));
     let set = Timed { key, value, until, only: Only::Always, tells: false }.operation();
     let mut bench = Bench::start(over_one_leader(2));
-    bench.ask(0, 1, 1, set.clone());
-    bench.deliver();
+    run(&mut bench, 0, 1, 1, set.clone());
     assert_eq!(bench.heard(), [(1, Outcome::Swapped(true))]);
     (bench, set)
 }
@@ -151,8 +145,7 @@ fn a_follower_serves_a_key_until_its_absolute_deadline() {
         for (now, expected) in [(4, in_time), (5, elsewhere.clone())] {
             let (mut bench, _) = with_an_absolute_deadline();
             bench.replicas[1].now = Timestamp(now);
-            bench.ask(1, 2, 1, operation.clone());
-            bench.deliver();
+            run(&mut bench, 1, 2, 1, operation.clone());
             assert_eq!(bench.heard(), [(2, expected)], "{operation} at {now}");
         }
     }
@@ -162,12 +155,10 @@ fn a_follower_serves_a_key_until_its_absolute_deadline() {
 fn a_repeated_read_lets_no_further_key_expire() {
     let mut bench = with_an_expired_key();
     bench.replicas[1].now = Timestamp(0);
-    bench.ask(0, 1, 3, limit("y", None, 20));
-    bench.deliver();
+    run(&mut bench, 0, 1, 3, limit("y", None, 20));
     for now in [6, 60] {
         bench.replicas[1].now = Timestamp(now);
-        bench.ask(1, 2, 1, transact(&["x", "y"], &[]));
-        bench.deliver();
+        run(&mut bench, 1, 2, 1, transact(&["x", "y"], &[]));
     }
     assert_eq!(bench.heard().last(), Some(&(2, Outcome::Transacted(vec![None, Some("1".into())]))));
 }

@@ -1,7 +1,7 @@
 //! Tests of requests that have to wait, are retried or are abandoned by their client, and of
 //! changes of the leader.
 
-use super::bench::{Bench, Copies, add, after, over_one_leader, read, write};
+use super::bench::{Bench, Copies, add, after, over_one_leader, read, run, write};
 use holdfast_certification::{Certification, Message, SnapshotRule, Timer};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
@@ -26,8 +26,7 @@ fn a_session_waits_at_a_replica_that_lacks_what_it_has_seen() {
 fn behind_a_barrier_a_transaction_begins_with_all_that_was_acknowledged() {
     let snapshot = SnapshotRule::Barrier;
     let mut bench = Bench::start(Certification { snapshot, ..Certification::write_sets(3) });
-    bench.ask(0, 1, 1, write("x", "1"));
-    bench.deliver();
+    run(&mut bench, 0, 1, 1, write("x", "1"));
     assert_eq!(bench.heard(), [(1, Outcome::Done)]);
     bench.ask(2, 5, 1, read("x"));
     assert!(bench.heard().is_empty(), "it does not know how much there is");
@@ -49,8 +48,7 @@ fn a_lost_transaction_is_submitted_again_and_counts_once() {
     assert_eq!(bench.in_flight.iter().filter(|sent| is_submission(sent)).count(), 2);
     bench.deliver();
     assert_eq!(bench.heard(), [(5, Outcome::Counted(1))]);
-    bench.ask(0, 5, 1, add(1));
-    bench.deliver();
+    run(&mut bench, 0, 5, 1, add(1));
     assert_eq!(bench.heard(), [(5, Outcome::Counted(1))], "at any replica");
     bench.at(1, |replica| replica.restart());
     bench.fire(0, Timer::Log(single_leader::Timer::Heartbeat));

@@ -115,3 +115,16 @@ pub(super) fn made(effects: &Effects) -> Event {
         other => panic!("no update was told: {other:?}"),
     }
 }
+
+pub(super) fn write(value: &str) -> Operation {
+    Operation::Write { key: key(), value: Value::from(value) }
+}
+
+pub(super) fn siblings(values: &[&str]) -> Outcome {
+    Outcome::Siblings(values.iter().map(|value| Value::from(*value)).collect())
+}
+
+/// The first `N` replicas of `policy`, newly started.
+pub(super) fn started<const N: usize>(policy: Convergent) -> [Bench; N] {
+    std::array::from_fn(|me| Bench::start(policy, u8::try_from(me).expect("few replicas")))
+}

@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::bench::{Bench, Inspect, Updates, add, erase, exclude, include, insert, made};
+use super::bench::{Bench, Inspect, Updates, add, erase, exclude, include, insert, made, started};
 use holdfast_contract::vocabulary::{Context, Dot, ReplicaId};
 use holdfast_convergent::{Cell, Convergent, Limit, Message};
 
@@ -93,11 +93,10 @@ proptest! {
 #[test]
 fn a_difference_includes_changes_that_readers_do_not_see() {
     let policy = Convergent { limit: Limit::Escrow, ..Convergent::keeping_all(2) };
-    let start = || [0, 1].map(|me| Bench::start(policy, me));
-    let [mut zero, mut one] = start();
+    let [mut zero, mut one] = started(policy);
     let version = zero.write(1, 1);
     one.write(2, 2);
-    let [mut stock, mut other] = start();
+    let [mut stock, mut other] = started(policy);
     let added = made(&stock.ask(1, 1, add(5)));
     other.hear(0, &[&added]);
     let want = other.ask(2, 1, add(-1)).send.remove(0).1;

@@ -1,8 +1,8 @@
 //! Tests of counters, their lower limit, and escrow.
 
-use super::bench::{Bench, Inspect, Updates, add, key, made};
+use super::bench::{Bench, Inspect, Updates, add, key, made, started, write};
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Value};
+use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId};
 use holdfast_convergent::{Change, Convergent, Counter, CounterRule, Limit, Message, Propagation};
 
 fn limited(limit: Limit) -> Convergent {
@@ -53,8 +53,7 @@ fn in_escrow_a_replica_takes_only_what_it_has_a_right_to() {
 
 /// Two replicas that know of so much stock, which client 1 has added at the first.
 fn stocked(amount: i64) -> [Bench; 2] {
-    let mut zero = Bench::start(limited(Limit::Escrow), 0);
-    let mut one = Bench::start(limited(Limit::Escrow), 1);
+    let [mut zero, mut one] = started(limited(Limit::Escrow));
     one.hear(0, &[&made(&zero.ask(1, 1, add(amount)))]);
     [zero, one]
 }
@@ -107,8 +106,7 @@ fn a_sum_that_is_out_of_range_is_refused_and_changes_nothing() {
 
 #[test]
 fn sums_of_two_replicas_that_are_out_of_range_are_clamped_for_readers() {
-    let mut zero = Bench::start(Convergent::keeping_all(2), 0);
-    let mut one = Bench::start(Convergent::keeping_all(2), 1);
+    let [mut zero, mut one] = started(Convergent::keeping_all(2));
     let large = made(&zero.ask(1, 1, add(i64::MAX)));
     one.ask(2, 1, add(i64::MAX));
     one.hear(0, &[&large]);
@@ -120,12 +118,11 @@ fn sums_of_two_replicas_that_are_out_of_range_are_clamped_for_readers() {
 fn a_register_is_no_counter_and_a_counter_no_register() {
     let mut zero = Bench::start(Convergent::keeping_all(2), 0);
     let refused = Outcome::Refused(Refusal::AnotherKind);
-    let write = || Operation::Write { key: key(), value: Value::from("a") };
-    assert_eq!(zero.outcome(1, 1, write()), Outcome::Done);
+    assert_eq!(zero.outcome(1, 1, write("a")), Outcome::Done);
     assert_eq!(zero.outcome(1, 2, add(1)), refused);
     let mut one = Bench::start(Convergent::keeping_all(2), 1);
     assert_eq!(one.outcome(1, 1, add(1)), Outcome::Counted(1));
-    assert_eq!(one.outcome(1, 2, write()), refused);
+    assert_eq!(one.outcome(1, 2, write("a")), refused);
     assert_eq!(one.outcome(1, 3, Operation::Take { key: key() }), refused);
 }
 
@@ -134,7 +131,7 @@ fn only_a_larger_total_replaces_a_counter_where_the_larger_wins() {
     let (counter, propagation) = (CounterRule::LargerTotal, Propagation::States);
     let policy = Convergent { counter, propagation, ..Convergent::keeping_all(2) };
     for (theirs, own_part) in [(1, 2), (2, 2), (3, 0)] {
-        let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+        let [mut zero, mut one] = started(policy);
         zero.ask(1, 1, add(2));
         one.ask(2, 1, add(theirs));
         zero.receive(1, one.state());
@@ -160,7 +157,7 @@ fn summing_totals_counts_removals_twice_as_it_does_additions() {
 #[test]
 fn a_state_with_a_refusal_is_obsolete_only_once_that_is_known() {
     let policy = Convergent { propagation: Propagation::States, ..limited(Limit::Escrow) };
-    let [mut zero, mut one] = [0, 1].map(|me| Bench::start(policy, me));
+    let [mut zero, mut one] = started(policy);
     let is_obsolete =
         |state: &Message, at: &Bench| policy.is_obsolete(state, ReplicaId(0), &at.replica);
     let states = [1, 2].map(|request| {

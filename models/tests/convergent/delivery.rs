@@ -1,6 +1,6 @@
 //! Tests of how a replica receives and applies the updates of other replicas.
 
-use super::bench::{Bench, Inspect, Updates, add, made};
+use super::bench::{Bench, Inspect, Updates, add, made, started};
 use holdfast_convergent::{Convergent, CounterRule, Delivery, Event, Message};
 
 fn delivering(delivery: Delivery) -> Convergent {
@@ -9,8 +9,7 @@ fn delivering(delivery: Delivery) -> Convergent {
 
 /// A first and a second update of replica 0, and one of replica 1 that has seen the first.
 fn updates(delivery: Delivery) -> [Event; 3] {
-    let mut zero = Bench::start(delivering(delivery), 0);
-    let mut one = Bench::start(delivering(delivery), 1);
+    let [mut zero, mut one] = started(delivering(delivery));
     let first = zero.write(1, 1);
     let second = zero.write(1, 2);
     one.hear(0, &[&first]);
@@ -34,7 +33,7 @@ fn causal_delivery_waits_for_everything_that_an_update_had_seen() {
 fn only_the_tiny_batches_of_models_shrink_the_buffer_of_waiting_updates() {
     for (batch, waiting) in [(1, 1), (2, 2), (3, 5)] {
         let policy = Convergent { batch, ..delivering(Delivery::Causal) };
-        let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+        let [mut zero, mut one] = started(policy);
         zero.write(1, 1);
         for request in 2..=6 {
             one.hear(0, &[&zero.write(1, request)]);
@@ -58,7 +57,7 @@ fn fifo_delivery_waits_for_earlier_updates_of_the_same_replica() {
 #[test]
 fn a_duplicate_update_changes_nothing() {
     let policy = Convergent { counter: CounterRule::Additions, ..delivering(Delivery::Any) };
-    let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+    let [mut zero, mut one] = started(policy);
     let event = made(&zero.ask(1, 1, add(4)));
     one.hear(0, &[&event]);
     let before = one.replica.clone();

@@ -1,6 +1,6 @@
 //! Tests of gossip, which retransmits updates that may have been lost.
 
-use super::bench::{Bench, Inspect, Updates, add, receivers};
+use super::bench::{Bench, Inspect, Updates, add, receivers, started};
 use holdfast_convergent::{Convergent, Delivery, Message, Propagation, Timer, Topology};
 
 /// An update whose predecessors are lacking too would only wait for them, and take up their place
@@ -8,8 +8,7 @@ use holdfast_convergent::{Convergent, Delivery, Message, Propagation, Timer, Top
 #[test]
 fn of_more_than_one_batch_applicable_updates_are_sent_first() {
     let policy = Convergent { batch: 1, ..Convergent::keeping_all(3) };
-    let (mut zero, mut one, mut two) =
-        (Bench::start(policy, 0), Bench::start(policy, 1), Bench::start(policy, 2));
+    let [mut zero, mut one, mut two] = started(policy);
     let cause = two.write(1, 1);
     zero.hear(2, &[&cause]);
     for request in 2..=5 {
@@ -53,7 +52,7 @@ fn in_a_ring_a_replica_asks_its_predecessor() {
 #[test]
 fn states_are_sent_in_full() {
     let policy = Convergent { propagation: Propagation::States, ..Convergent::keeping_all(2) };
-    let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+    let [mut zero, mut one] = started(policy);
     zero.ask(1, 1, add(3));
     let tells = zero.fire(Timer::Gossip);
     let [(_, state)] = &tells.send[..] else { panic!("{tells:?}") };
@@ -74,7 +73,7 @@ fn a_state_is_relayed_only_to_a_neighbour_that_can_get_an_update_in_no_other_way
         (Topology::Ring, Delivery::Any, 0),
     ] {
         let policy = Convergent { topology, delivery, ..Convergent::keeping_all(3) };
-        let [mut zero, mut one] = [0, 1].map(|me| Bench::start(policy, me));
+        let [mut zero, mut one] = started(policy);
         let have = Message::Have(Default::default());
         assert!(one.receive(2, have.clone()).send.is_empty());
         zero.write(1, 1);

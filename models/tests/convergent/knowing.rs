@@ -1,7 +1,9 @@
 //! Tests with clients that track which updates they have seen, and send that causal context with
 //! their requests.
 
-use super::bench::{Bench, Effects, Inspect, Updates, erase, exclude, insert, key, made};
+use super::bench::{
+    Bench, Effects, Inspect, Updates, erase, exclude, insert, key, made, siblings, started, write,
+};
 use holdfast_contract::vocabulary::{
     Context, Dot, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId, Terms, Value,
 };
@@ -53,20 +55,12 @@ fn bench(me: u8) -> Bench {
     Bench::start(Convergent::keeping_all(3), me)
 }
 
-fn write(value: &str) -> Operation {
-    Operation::Write { key: key(), value: Value::from(value) }
-}
-
 fn read() -> Operation {
     Operation::Read { key: key() }
 }
 
 fn found(value: &str) -> Outcome {
     Outcome::Found(Some(Value::from(value)))
-}
-
-fn siblings(values: &[&str]) -> Outcome {
-    Outcome::Siblings(values.iter().map(|value| Value::from(*value)).collect())
 }
 
 #[test]
@@ -234,7 +228,7 @@ fn contexts_do_not_grow_with_the_number_of_writes() {
 #[test]
 fn only_a_client_with_a_context_is_shown_siblings_in_order_and_once() {
     let policy = Convergent::keeping_all(3);
-    let [mut zero, mut one, mut two] = [0, 1, 2].map(|me| Bench::start(policy, me));
+    let [mut zero, mut one, mut two] = started(policy);
     zero.write(1, 20);
     zero.hear(1, &[&one.write(2, 10)]);
     zero.hear(2, &[&two.write(3, 20)]);
@@ -257,7 +251,7 @@ fn the_right_neighbour_of_an_insertion_is_one_that_its_client_has_seen() {
 #[test]
 fn an_edit_is_refused_until_all_that_its_client_has_seen_is_applied() {
     let policy = Convergent { delivery: Delivery::Any, ..Convergent::keeping_all(2) };
-    let (mut first, mut second) = (Bench::start(policy, 0), Bench::start(policy, 1));
+    let [mut first, mut second] = started(policy);
     let mut client = Knowing::new(1);
     client.made(&mut first, insert(0, "a"));
     let later = client.made(&mut first, insert(0, "b"));

@@ -1,6 +1,6 @@
 //! Tests of the recovery of a replica whose disk has lost updates.
 
-use super::bench::{Bench, Inspect, Updates, add, key, made};
+use super::bench::{Bench, Inspect, Updates, add, key, made, started};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::recovery::{Attempt, RecoveryMessage, Round};
@@ -85,7 +85,7 @@ fn waiting_updates_are_dropped_when_a_replica_recovers() {
 #[test]
 fn a_waiting_update_counts_once_if_a_shared_state_brings_its_predecessor() {
     let policy = Convergent { counter: CounterRule::Additions, ..THREE };
-    let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+    let [mut zero, mut one] = started(policy);
     zero.ask(1, 1, add(1));
     let told = zero.durable.told();
     let second = made(&zero.ask(1, 2, add(2)));

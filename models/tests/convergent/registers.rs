@@ -1,6 +1,6 @@
 //! Tests of conflict resolution between writes to a register.
 
-use super::bench::{Bench, Inspect, Updates, key, made};
+use super::bench::{Bench, Inspect, Updates, key, made, started, write};
 use holdfast_contract::protocol::{Effects, Input, Protocol, Readings};
 use holdfast_contract::vocabulary::{
     ClientId, Operation, Outcome, Request, RequestId, Timestamp, Value,
@@ -17,7 +17,7 @@ const fn latest(clock: Clock, ties: Ties) -> RegisterRule {
 
 /// Two concurrent writes: 10 by replica 0 at time 5, 20 by replica 1 at time 3.
 fn concurrent(rule: RegisterRule) -> [Event; 2] {
-    let (mut zero, mut one) = (Bench::start(ruled(rule), 0), Bench::start(ruled(rule), 1));
+    let [mut zero, mut one] = started(ruled(rule));
     (zero.now, one.now) = (Timestamp(5), Timestamp(3));
     [zero.write(1, 10), one.write(2, 20)]
 }
@@ -56,7 +56,7 @@ fn the_rule_chooses_between_concurrent_writes() {
 /// Replica 1 writes 20, and replica 0 has seen that and writes 10 over it. Replica 0's clock is
 /// behind.
 fn successive(rule: RegisterRule) -> [Event; 2] {
-    let (mut zero, mut one) = (Bench::start(ruled(rule), 0), Bench::start(ruled(rule), 1));
+    let [mut zero, mut one] = started(ruled(rule));
     (zero.now, one.now) = (Timestamp(3), Timestamp(5));
     let earlier = one.write(2, 20);
     zero.hear(1, &[&earlier]);
@@ -126,7 +126,7 @@ fn the_context_of_an_applied_write_counts_as_seen() {
 
 #[test]
 fn a_deletion_removes_no_value_that_it_had_not_seen() {
-    let [mut zero, mut one] = [0, 1].map(|me| Bench::start(Convergent::keeping_all(2), me));
+    let [mut zero, mut one] = started(Convergent::keeping_all(2));
     let written = zero.write(1, 10);
     one.ask(2, 1, Operation::Delete { key: key() });
     one.hear(0, &[&written]);
@@ -147,8 +147,7 @@ fn arrival_decides_only_between_writes_of_one_time() {
 fn the_timestamp_of_a_write_follows_a_corrected_wall_clock() {
     let policy = ruled(latest(Clock::Wall, Ties::HigherReplica));
     let (mut zero, mut effects) = (Bench::start(policy, 0), Effects::none());
-    let request =
-        Request::new(RequestId(1), Operation::Write { key: key(), value: Value::from("a") });
+    let request = Request::new(RequestId(1), write("a"));
     let input = Input::Request { from: ClientId(1), request };
     policy.step_at(
         zero.me,

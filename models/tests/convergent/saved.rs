@@ -1,10 +1,10 @@
 //! Tests how the updates on an old copy of a disk are saved and repeated.
 
-use super::bench::{add, edit, insert, key};
+use super::bench::{add, erase, exclude, include, insert, key, write};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
-    ClientId, Context, Edit, Key, Operation, Outcome, Place, ReplicaId, Request, RequestId, Terms,
-    Timestamp, Token, Value,
+    ClientId, Context, Key, Operation, Outcome, ReplicaId, Request, RequestId, Terms, Timestamp,
+    Token, Value,
 };
 use holdfast_convergent::{
     Baseline, Clock, Convergent, Fork, Message, Propagation, RegisterRule, Replica, SavedWrite,
@@ -14,10 +14,6 @@ use holdfast_convergent::{
 const ME: ReplicaId = ReplicaId(1);
 
 const KEEPING_ALL: Convergent = Convergent::keeping_all(3);
-
-fn write(value: &str) -> Operation {
-    Operation::Write { key: key(), value: Value::from(value) }
-}
 
 /// Lets the replica execute `operations` for a client of its boot number `boot`, which is also the
 /// time.
@@ -205,15 +201,13 @@ fn a_baseline_is_ignored_once_a_later_event_was_dropped() {
 
 #[test]
 fn a_set_gets_the_copys_additions_and_loses_only_what_the_copy_has_seen() {
-    let [a, b, c, d] = ["a", "b", "c", "d"].map(|it| edit(Edit::Include(Value::from(it))));
-    let remove = |it| edit(Edit::Exclude(Value::from(it)));
-    let on_copy = [remove("a"), remove("b"), c, d, remove("d")];
+    let [a, b, c, d] = ["a", "b", "c", "d"].map(include);
+    let on_copy = [exclude("a"), exclude("b"), c, d, exclude("d")];
     assert_eq!(merged(&[a, b.clone()], &[b], &on_copy), ["b", "c"]);
 }
 
 #[test]
 fn edits_of_a_text_keep_their_places() {
-    let erase = |place| edit(Edit::Erase { place: Place(place) });
     let before = [insert(0, "a"), insert(1, "b"), insert(2, "c")];
     let on_copy = [insert(2, "2"), insert(2, "1"), insert(4, "typo"), erase(4), erase(0)];
     assert_eq!(merged(&before, &[insert(0, "<")], &on_copy), ["<", "b", "1", "2", "c"]);
@@ -314,8 +308,8 @@ fn counters_and_texts_are_saved_where_replicas_keep_no_events() {
             after(policy, &start, 3, lost),
         )
     };
-    let (exact, erase) = (Fork::new(2, 2, true), edit(Edit::Erase { place: Place(0) }));
-    assert_eq!(merged(&[insert(0, "a"), insert(1, "b")], &[], &[erase], exact), ["b"]);
+    let exact = Fork::new(2, 2, true);
+    assert_eq!(merged(&[insert(0, "a"), insert(1, "b")], &[], &[erase(0)], exact), ["b"]);
     assert_eq!(merged(&[add(1), add(2)], &[add(10)], &[add(4)], exact), ["17"]);
     // The copy has not touched the counter, so it does not matter when it was taken.
     let others = || [Operation::Write { key: Key::from("y"), value: Value::from("b") }];

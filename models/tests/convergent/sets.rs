@@ -1,6 +1,6 @@
 //! Tests of sets: additions, removals and tombstones.
 
-use super::bench::{Bench, Inspect, Updates, add, exclude, include, key, made, receivers};
+use super::bench::{Bench, Inspect, Updates, add, exclude, include, key, made, receivers, started};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, Value};
 use holdfast_convergent::{
     Collection, Convergent, Delivery, Event, Message, Propagation, SetRule, Timer,
@@ -19,7 +19,7 @@ fn by_states(set: SetRule) -> Convergent {
 
 /// An element that replica 0 includes and excludes, and that replica 1 includes.
 fn in_and_out_and_in(rule: SetRule) -> [Event; 3] {
-    let (mut zero, mut one) = (Bench::start(ruled(rule), 0), Bench::start(ruled(rule), 1));
+    let [mut zero, mut one] = started(ruled(rule));
     [
         made(&zero.ask(1, 1, include("a"))),
         made(&zero.ask(1, 2, exclude("a"))),
@@ -65,8 +65,7 @@ fn a_removal_that_arrives_first_is_remembered_where_the_rule_says_so() {
 #[test]
 fn a_state_from_before_a_removal_undoes_it_unless_the_rule_remembers() {
     for (rule, expected) in ALL.into_iter().zip(["a", "a", "", ""]) {
-        let mut zero = Bench::start(by_states(rule), 0);
-        let mut one = Bench::start(by_states(rule), 1);
+        let [mut zero, mut one] = started(by_states(rule));
         zero.ask(1, 1, include("a"));
         one.receive(0, zero.state());
         zero.ask(1, 2, exclude("a"));
@@ -127,8 +126,7 @@ fn tombstones_are_dropped_when_the_policy_says_so() {
         (Collection::AfterAWhile, [0, 0]),
     ];
     for (collection, [before, after]) in table {
-        let mut zero = Bench::start(collecting(collection), 0);
-        let mut one = Bench::start(collecting(collection), 1);
+        let [mut zero, mut one] = started(collecting(collection));
         zero.ask(1, 1, include("a"));
         zero.ask(1, 2, exclude("a"));
         assert_eq!(zero.replica.durable.removed.len(), 1, "{collection:?}");
@@ -176,7 +174,7 @@ fn a_removal_that_comes_before_its_addition_is_never_collected() {
 #[test]
 fn a_state_that_brings_a_removed_addition_ends_its_tombstone_and_adds_nothing() {
     let policy = Convergent { replicas: 3, delivery: Delivery::Fifo, ..ruled(SetRule::Context) };
-    let [mut zero, mut one, mut two] = [0, 1, 2].map(|id| Bench::start(policy, id));
+    let [mut zero, mut one, mut two] = started(policy);
     one.hear(0, &[&made(&zero.ask(1, 1, include("a")))]);
     two.hear(1, &[&made(&one.ask(2, 1, exclude("a")))]);
     two.receive(0, Message::Relay(Bench::start(policy, 0).replica.durable.told()));

@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::bench::{Bench, Inspect, Updates, add, erase, include, insert, key, made};
+use super::bench::{Bench, Inspect, Updates, add, erase, include, insert, key, made, started};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, Value};
 use holdfast_convergent::{Convergent, Delivery, Event, Propagation, TextRule};
 
@@ -125,7 +125,7 @@ fn names_are_ahead_of_all_names_seen_also_after_a_restart() {
 fn a_state_brings_missing_insertions_and_erasures() {
     for rule in BOTH {
         let policy = Convergent { propagation: Propagation::States, ..ruled(rule) };
-        let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+        let [mut zero, mut one] = started(policy);
         zero.ask(1, 1, insert(0, "a"));
         zero.ask(1, 2, insert(1, "b"));
         one.receive(0, zero.state());

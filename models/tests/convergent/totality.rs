@@ -61,7 +61,7 @@ fn states() -> impl Strategy<Value = Told> {
 }
 
 fn laws() -> Laws<Convergent> {
-    Laws::new(configurations(), messages(), timers())
+    Laws::new(configurations(), messages(), Just(Timer::Gossip))
 }
 
 fn configurations() -> impl Strategy<Value = Convergent> {
@@ -96,10 +96,6 @@ fn messages() -> impl Strategy<Value = Message> {
         states().prop_map(Message::Inspected),
         Just(Message::Inspect),
     ]
-}
-
-fn timers() -> impl Strategy<Value = Timer> {
-    Just(Timer::Gossip)
 }
 
 #[test]

@@ -3,29 +3,17 @@
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
-    ClientId, Context, Edit, Operation, Outcome, Place, Refusal, ReplicaId, Request, RequestId,
-    Terms, Timestamp,
+    ClientId, Context, Edit, Operation, Outcome, Refusal, ReplicaId, Request, RequestId, Terms,
+    Timestamp,
 };
 use holdfast_convergent::{Baseline, Convergent, Fork, Limit, Propagation};
 
-use crate::bench::{Bench, add, key};
+use crate::bench::{Bench, add, include, insert, key, siblings, write};
 
 const TWO: Convergent = Convergent::keeping_all(2);
 
-fn write(value: &str) -> Operation {
-    Operation::Write { key: key(), value: value.into() }
-}
-
-fn edit(edit: Edit) -> Operation {
-    Operation::Edit { key: key(), edit }
-}
-
 fn delete() -> Operation {
     Operation::Delete { key: key() }
-}
-
-fn siblings(values: &[&str]) -> Outcome {
-    Outcome::Siblings(values.iter().map(|it| (*it).into()).collect())
 }
 
 /// Two replicas, whose requests have one client and growing numbers.
@@ -63,8 +51,7 @@ impl Pair {
 }
 
 fn other_types() -> [(Operation, &'static str); 3] {
-    let insert = edit(Edit::Insert { place: Place(0), element: "t".into() });
-    [(add(5), "5"), (edit(Edit::Include("s".into())), "s"), (insert, "t")]
+    [(add(5), "5"), (include("s"), "s"), (insert(0, "t"), "t")]
 }
 
 #[test]
@@ -106,7 +93,7 @@ fn a_deletion_with_a_context_spares_a_type_that_its_client_has_not_seen() {
 #[test]
 fn a_key_of_several_types_is_resolved_although_another_key_has_changed() {
     let mut pair = Pair::new(TWO);
-    let (_, context) = pair.ask(0, write("100")).ask(1, edit(Edit::Include("s".into()))).read();
+    let (_, context) = pair.ask(0, write("100")).ask(1, include("s")).read();
     pair.ask(0, Operation::Delete { key: "other".into() });
     pair.knowing(write("new"), context);
     assert_eq!(pair.read().0, Outcome::Found(Some("new".into())));
@@ -137,10 +124,9 @@ fn with_escrow_a_deletion_leaves_only_the_counter() {
 
 #[test]
 fn a_client_has_not_seen_the_text_that_its_deletion_has_spared() {
-    let insert = |it: &str| edit(Edit::Insert { place: Place(0), element: it.into() });
     let mut pair = Pair::new(TWO);
-    let (_, context) = pair.ask(0, insert("a")).read();
-    pair.ask(1, insert("b")).read();
+    let (_, context) = pair.ask(0, insert(0, "a")).read();
+    pair.ask(1, insert(0, "b")).read();
     let (_, context) = pair.knowing(delete(), context);
     pair.knowing(delete(), context);
     assert_eq!(pair.read().0, Outcome::Elements(vec!["b".into()]));
@@ -150,7 +136,7 @@ fn a_client_has_not_seen_the_text_that_its_deletion_has_spared() {
 fn a_repeated_addition_takes_no_more_room() {
     let mut pair = Pair::new(TWO);
     for at in [0, 1, 0, 0] {
-        pair.ask(at, edit(Edit::Include("s".into()))).read();
+        pair.ask(at, include("s")).read();
     }
     let cell = pair.0.replicas[1].durable.cells.get(&key()).expect("it is a set");
     assert_eq!(cell.set.additions().count(), 1);

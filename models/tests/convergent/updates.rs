@@ -1,6 +1,6 @@
 //! Tests of how a replica handles a client's update.
 
-use super::bench::{Bench, Inspect, Updates, add, key, made};
+use super::bench::{Bench, Inspect, Updates, add, key, made, started};
 use holdfast_contract::vocabulary::{Operation, Outcome, Value};
 use holdfast_convergent::Convergent;
 
@@ -11,8 +11,7 @@ fn compare_and_set(expected: Option<i64>, value: i64) -> Operation {
 
 #[test]
 fn a_duplicate_is_recognised_at_every_replica_that_has_its_update() {
-    let mut zero = Bench::start(Convergent::keeping_all(2), 0);
-    let mut one = Bench::start(Convergent::keeping_all(2), 1);
+    let [mut zero, mut one] = started(Convergent::keeping_all(2));
     let event = made(&zero.ask(1, 1, add(2)));
     one.hear(0, &[&event]);
     assert_eq!(one.outcome(1, 1, add(2)), Outcome::Counted(2));

@@ -6,21 +6,14 @@ use holdfast_contract::vocabulary::{
     ClientId, Epoch, Key, LogPosition, Operation, Outcome, ReplicaId, Request, RequestId, Token,
     Value,
 };
-use holdfast_home_region::{Entry, HomeRegion, Message, Record, Replica};
+use holdfast_home_region::{Entry, HomeRegion, Message, Record};
 
 pub(super) type Bench = bench::Bench<HomeRegion>;
 pub(super) type Effects = holdfast_contract::protocol::Effects<HomeRegion>;
 
-/// Shorthands for the parts of a state that tests look at.
-pub(super) trait Inspect {
-    /// The entries that it has made and that some region may lack.
-    fn made(&self) -> Vec<Entry>;
-}
-
-impl Inspect for Replica {
-    fn made(&self) -> Vec<Entry> {
-        self.durable.entries.iter().map(|(_, entry)| entry.clone()).collect()
-    }
+/// The entries that a region has made and that some other region may lack.
+pub(super) fn made(region: &Bench) -> Vec<Entry> {
+    region.durable.entries.iter().map(|(_, entry)| entry.clone()).collect()
 }
 
 pub(super) fn record(region: &Bench, key: &str) -> Record {

@@ -66,14 +66,8 @@ fn two_regions_time_a_silence_only_to_take_over() {
 fn a_shared_state_that_lacks_entries_of_its_sender_is_not_taken_for_complete() {
     let mut network = half_sent();
     let told = Durable::default().told();
-    let answer = network.replicas[1]
-        .receive(
-            2,
-            Message::Recovery(RecoveryMessage::Share(Attempt::first(7), Round::Confirm, told)),
-        )
-        .send
-        .remove(0)
-        .1;
+    let shared = Message::Recovery(RecoveryMessage::Share(Attempt::first(7), Round::Confirm, told));
+    let answer = network.replicas[1].receive(2, shared).send.remove(0).1;
     let mut whole = network.replicas[1].durable.told();
     whole.closed.insert(network.replicas[1].me, whole.time);
     assert_eq!(

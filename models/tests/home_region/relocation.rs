@@ -1,8 +1,6 @@
 //! Tests of moving a key to a new home region.
 
-use super::bench::{
-    Bench, Inspect, add, forwarded, number, outcome, passed_on, record, replicated,
-};
+use super::bench::{Bench, add, forwarded, made, number, outcome, passed_on, record, replicated};
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
 use holdfast_home_region::{Disaster, Entry, HomeRegion, Homing, Message, Timer};
 
@@ -19,7 +17,7 @@ fn the_new_home_decides_only_once_it_has_all_entries() {
     let mut old = Bench::start(following(2), 0);
     old.ask(1, 1, add("y", 1));
     old.receive(1, forwarded(1, 1, add("y", 2)));
-    let entries = old.made();
+    let entries = made(&old);
     let mut new = Bench::start(following(2), 1);
     new.receive(0, replicated(&entries[1..]));
     assert_eq!(record(&new, "y").home, ReplicaId(0), "an entry is missing");
@@ -54,8 +52,8 @@ fn an_old_home_that_hears_of_a_takeover_gives_way() {
     away.ask(1, 1, add("y", 1));
     let mut home = Bench::start(taking_over(), 0);
     home.ask(2, 1, add("y", 4));
-    home.receive(1, replicated(&away.made()));
-    away.receive(0, replicated(&home.made()));
+    home.receive(1, replicated(&made(&away)));
+    away.receive(0, replicated(&made(&home)));
     for region in [home, away] {
         assert_eq!((record(&region, "y").home, number(&region, "y")), (ReplicaId(1), Some(1)));
     }
@@ -67,7 +65,7 @@ fn a_new_home_recognises_requests_that_earlier_homes_answered() {
     second.ask(3, 1, add("packet", 1));
     second.receive(1, forwarded(1, 1, add("packet", 2)));
     let mut third = Bench::start(following(3), 1);
-    let Some(moved) = second.made().into_iter().last() else { panic!("it has moved") };
+    let Some(moved) = made(&second).into_iter().last() else { panic!("it has moved") };
     third.receive(0, replicated(&[Entry { number: 1, ..moved }]));
     assert_eq!(outcome(&third.ask(3, 1, add("packet", 1))), Outcome::Counted(1));
 }

@@ -1,6 +1,6 @@
 //! Tests of log replication between regions.
 
-use super::bench::{Bench, Inspect, add, number, replicated};
+use super::bench::{Bench, add, made, number, replicated};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
@@ -21,7 +21,7 @@ fn home() -> Bench {
 
 #[test]
 fn entries_are_applied_in_order_and_once() {
-    let entries = home().made();
+    let entries = made(&home());
     let mut copy = Bench::start(HomeRegion::fixed(2), 1);
     copy.receive(0, replicated(&entries[1..]));
     assert_eq!(number(&copy, "y"), None, "the first is missing");
@@ -37,7 +37,7 @@ fn the_entry_with_the_highest_number_is_applied_once() {
     let mut copy = Bench::start(HomeRegion::fixed(2), 1);
     copy.replica.durable.applied.insert(ReplicaId(0), u64::MAX - 1);
     let last = |entry: &Entry| replicated(&[Entry { number: u64::MAX, ..entry.clone() }]);
-    let entries = home().made();
+    let entries = made(&home());
     copy.receive(0, last(&entries[0]));
     assert!(copy.receive(0, last(&entries[1])).is_empty());
     assert_eq!(number(&copy, "y"), Some(1));
@@ -59,7 +59,7 @@ fn a_region_that_was_away_asks_on_while_there_are_more_entries() {
         asks = copy.receive(0, told.clone()).send;
     }
     assert_eq!((asked, number(&copy, "y")), (3, Some(5)), "and the last message was not full");
-    assert!(copy.receive(0, replicated(&home.made())).send.is_empty(), "it knows them");
+    assert!(copy.receive(0, replicated(&made(&home))).send.is_empty(), "it knows them");
 }
 
 #[test]
@@ -68,14 +68,14 @@ fn entries_that_all_regions_have_are_dropped() {
     home.ask(1, 1, add("y", 1));
     home.ask(1, 2, add("y", 1));
     home.receive(0, have(2, 0, 0));
-    assert_eq!(home.made().len(), 2, "one has not been heard");
+    assert_eq!(made(&home).len(), 2, "one has not been heard");
     home.receive(2, have(1, 0, 0));
-    assert_eq!(home.made().len(), 1);
+    assert_eq!(made(&home).len(), 1);
 }
 
 #[test]
 fn stable_time_advances_only_when_all_earlier_entries_have_arrived() {
-    let entries = home().made();
+    let entries = made(&home());
     let mut copy = Bench::start(HomeRegion::fixed(2), 1);
     copy.ask(1, 9, add("x", 1));
     let stable = |copy: &Bench| copy.replica.durable.stable(&copy.protocol, copy.me);
@@ -91,7 +91,7 @@ fn stable_time_advances_only_when_all_earlier_entries_have_arrived() {
 
 #[test]
 fn only_entries_that_were_applied_are_obsolete() {
-    let entries = home().made();
+    let entries = made(&home());
     let mut copy = Bench::start(HomeRegion::fixed(2), 1);
     copy.receive(0, replicated(&entries[..2]));
     let is_obsolete = |entries: &[_]| {

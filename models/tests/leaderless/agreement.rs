@@ -1,6 +1,6 @@
 //! Tests of Paxos: promises, proposals, and values that were accepted under earlier ballots.
 
-use super::bench::{Bench, Inspect, register, replies, tag, version, write, x};
+use super::bench::{Bench, held, register, replies, tag, version, write, x};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Value, Version};
 use holdfast_leaderless::{Agreement, Leaderless, Message};
 
@@ -34,9 +34,9 @@ fn a_home_that_has_promised_ignores_lower_ballots() {
     assert!(is_preempted(&bench.receive(0, prepare(version(4, 9, 0)))));
     assert!(is_preempted(&bench.receive(0, propose(version(4, 9, 0), "1"))));
     assert!(is_preempted(&bench.receive(0, propose(version(5, 9, 0), "1"))), "origins break ties");
-    assert_eq!(bench.held(), None);
+    assert_eq!(held(&bench), None);
     assert!(!is_preempted(&bench.receive(2, propose(version(5, 9, 2), "2"))));
-    assert!(bench.held().is_some());
+    assert!(held(&bench).is_some());
 }
 
 #[test]

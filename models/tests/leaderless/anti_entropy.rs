@@ -53,9 +53,8 @@ fn both_replicas_end_with_the_newer_version_of_each_key() {
         [holding(64, 0, &[(1, 2), (2, 1), (4, 1)]), holding(64, 1, &[(1, 1), (2, 3), (3, 1)])];
     compare(&mut pair);
     let [left, right] = pair;
-    assert_eq!(left.replica.durable.registers, right.replica.durable.registers);
+    assert_eq!(left.durable.registers, right.durable.registers);
     let times: Vec<_> = left
-        .replica
         .durable
         .registers
         .iter()
@@ -71,14 +70,14 @@ fn small_batches_are_enough() {
         let few: Vec<_> = (0..12).filter(|number| number % 3 == 0).map(|n| (n, 2)).collect();
         let mut pair = [holding(batch, 0, &few), holding(batch, 1, &many)];
         let mut rounds = 0;
-        while pair[0].replica.durable.registers != pair[1].replica.durable.registers {
+        while pair[0].durable.registers != pair[1].durable.registers {
             rounds += 1;
             assert!(rounds < 40, "batches of {batch} never end");
             assert!(largest(&compare(&mut pair)) <= usize::from(batch), "a message covers a batch");
             pair.reverse();
             pair.iter_mut().for_each(|bench| bench.me.0 = 1 - bench.me.0);
         }
-        assert_eq!(pair[0].replica.durable.registers.len(), 12);
+        assert_eq!(pair[0].durable.registers.len(), 12);
     }
 }
 
@@ -89,7 +88,7 @@ fn one_difference_among_many_keys_takes_few_messages() {
     let newer = Message::Repair { key: key(33), register: register(version(2, 1, 0), "2") };
     pair[1].receive(0, newer);
     let delivered = compare(&mut pair);
-    assert_eq!(pair[0].replica.durable.registers, pair[1].replica.durable.registers);
+    assert_eq!(pair[0].durable.registers, pair[1].durable.registers);
     // Digests of all parts, versions of one, and that key there and back.
     assert!(delivered.len() <= 5, "{delivered:?}");
 }
@@ -102,7 +101,7 @@ fn the_replica_that_holds_more_divides_the_range() {
         let mut pair = [holding(4, 0, one), holding(4, 1, other)];
         let rounds = 1 + one.len() / 64;
         let delivered: Vec<_> = (0..rounds).flat_map(|_| compare(&mut pair)).collect();
-        assert_eq!(pair[0].replica.durable.registers, pair[1].replica.durable.registers);
+        assert_eq!(pair[0].durable.registers, pair[1].durable.registers);
         assert!(largest(&delivered) <= 4);
         let compared = delivered.iter().filter(|it| matches!(it, Message::Compare { .. })).count();
         assert!(compared <= rounds * 17, "{compared} of {}", delivered.len());
@@ -136,7 +135,7 @@ fn a_replica_that_holds_less_hands_a_long_part_back_to_be_divided() {
     let many: Vec<_> = (0..200).map(|number| (number, 1)).collect();
     let mut pair = [holding(4, 0, &[]), holding(4, 1, &many)];
     let delivered = compare(&mut pair);
-    assert_eq!(pair[0].replica.durable.registers, pair[1].replica.durable.registers);
+    assert_eq!(pair[0].durable.registers, pair[1].durable.registers);
     let is_first = |of: &&Message| matches!(of, Message::Compare { after: None, .. });
     assert_eq!(delivered.iter().filter(is_first).count(), 4, "the whole, and its first part");
 }

@@ -1,6 +1,6 @@
 //! Tests of reads: collecting answers, merging them, and read repair.
 
-use super::bench::{Bench, Inspect, quorums, read, receivers, register, replies, tag, version, x};
+use super::bench::{Bench, held, quorums, read, receivers, register, replies, tag, version, x};
 use holdfast_contract::vocabulary::{Operation, Outcome, Value};
 use holdfast_leaderless::{Leaderless, Message, WriteBack};
 
@@ -34,5 +34,5 @@ fn a_write_quorum_holds_the_value_before_the_reply() {
 fn a_take_that_finds_nothing_writes_nothing() {
     let mut bench = Bench::start(quorums(1, 1, 3), 0);
     assert_eq!(bench.outcome(1, 1, Operation::Take { key: x() }), Outcome::Found(None));
-    assert_eq!(bench.held(), None);
+    assert_eq!(held(&bench), None);
 }

@@ -6,21 +6,14 @@ use holdfast_contract::vocabulary::{
     Author, ClientId, Key, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Terms, Value,
     Version,
 };
-use holdfast_leaderless::{Cell, Homes, Leaderless, Register, Replica, Tag, Versions, WriteBack};
+use holdfast_leaderless::{Cell, Homes, Leaderless, Register, Tag, Versions, WriteBack};
 
 pub(super) type Bench = bench::Bench<Leaderless>;
 pub(super) type Effects = holdfast_contract::protocol::Effects<Leaderless>;
 
-/// Shorthands for the parts of a state that tests look at.
-pub(super) trait Inspect {
-    /// The register at `x`.
-    fn held(&self) -> Option<&Register>;
-}
-
-impl Inspect for Replica {
-    fn held(&self) -> Option<&Register> {
-        self.durable.registers.get(&x())
-    }
+/// The register at `x`.
+pub(super) fn held(bench: &Bench) -> Option<&Register> {
+    bench.durable.registers.get(&x())
 }
 
 pub(super) fn x() -> Key {

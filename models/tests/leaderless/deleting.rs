@@ -1,7 +1,7 @@
 //! Tests of deletions: when tombstones are stored, and when they are dropped.
 
 use super::bench::{
-    Bench, Inspect, delete, quorums, read, receivers, register, replies, tag, version, write, x,
+    Bench, delete, held, quorums, read, receivers, register, replies, tag, version, write, x,
 };
 use holdfast_contract::vocabulary::Outcome;
 use holdfast_leaderless::{Cell, Deletion, Leaderless, Message, Register, Timer, Versions};
@@ -27,17 +27,17 @@ fn a_tombstone_is_kept_by_default() {
     bench.fire(Timer::Reap);
     bench.receive(1, stored_tombstone());
     bench.receive(2, stored_tombstone());
-    assert!(bench.held().is_some());
+    assert!(held(&bench).is_some());
 }
 
 #[test]
 fn a_tombstone_is_dropped_once_every_home_has_stored_it() {
     let (mut bench, _) = deleted(Deletion::ReapedEverywhere);
     assert!(bench.receive(1, stored_tombstone()).is_empty());
-    assert!(bench.held().is_some());
+    assert!(held(&bench).is_some());
     let effects = bench.receive(2, stored_tombstone());
     assert_eq!(receivers(&effects), [1, 2]);
-    assert_eq!(bench.held(), None);
+    assert_eq!(held(&bench), None);
 }
 
 #[test]
@@ -45,7 +45,7 @@ fn only_the_tombstone_of_that_version_is_dropped() {
     let (mut bench, _) = deleted(Deletion::ReapedEverywhere);
     let key = x();
     assert!(bench.receive(1, Message::Reap { key, version: version(1, 1, 0) }).is_empty());
-    assert!(bench.held().is_some());
+    assert!(held(&bench).is_some());
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn a_tombstone_expires_where_the_policy_says_so() {
     assert!(effects.arm.contains(&Timer::Reap));
     assert!(bench.restart().arm.contains(&Timer::Reap));
     bench.fire(Timer::Reap);
-    assert_eq!(bench.held(), None);
+    assert_eq!(held(&bench), None);
 }
 
 #[test]
@@ -66,5 +66,5 @@ fn a_sibling_stays_when_the_tombstone_beside_it_is_dropped() {
         bench.receive(1, Message::Repair { key: x(), register });
     }
     bench.receive(1, Message::Reap { key: x(), version: deleted });
-    assert_eq!(bench.held(), Some(&sibling));
+    assert_eq!(held(&bench), Some(&sibling));
 }

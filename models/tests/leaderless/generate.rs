@@ -77,7 +77,7 @@ fn pieces() -> impl Strategy<Value = Piece> {
 }
 
 pub(super) fn laws() -> Laws<Leaderless> {
-    Laws::new(configurations(), messages(), timers())
+    Laws::new(configurations(), messages(), select(TIMERS))
 }
 
 fn configurations() -> impl Strategy<Value = Leaderless> {
@@ -107,10 +107,6 @@ fn configurations() -> impl Strategy<Value = Leaderless> {
             ..Leaderless::majority(copies)
         }
     })
-}
-
-fn timers() -> impl Strategy<Value = Timer> {
-    select(TIMERS)
 }
 
 fn messages() -> impl Strategy<Value = Message> {

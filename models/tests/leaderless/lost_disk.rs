@@ -1,8 +1,8 @@
 //! Tests of the recovery of a replica whose disk has lost registers and Paxos promises.
 
-use super::bench::{Bench, Inspect, delete, quorums, tag};
+use super::bench::{Bench, delete, held, quorums, tag};
 use holdfast_contract::bench::Network;
-use holdfast_contract::vocabulary::{Key, Operation, Value};
+use holdfast_contract::vocabulary::Operation;
 use holdfast_leaderless::{Agreement, Deletion, Durable, Leaderless, Message, Timer};
 
 const NONCE: u64 = 7;
@@ -12,12 +12,7 @@ fn forgotten() -> Network<Leaderless> {
     let agreement = Agreement::Everything;
     let mut network = Network::start(Leaderless { agreement, batch: 1, ..Leaderless::majority(3) });
     for (request, key) in (1..).zip(["a", "b", "c"]) {
-        network.ask(
-            0,
-            1,
-            request,
-            Operation::Write { key: Key::from(key), value: Value::from(key) },
-        );
+        network.ask(0, 1, request, Operation::Write { key: key.into(), value: key.into() });
         network.deliver();
     }
     network.forget(1, &Durable::default(), NONCE);
@@ -58,10 +53,10 @@ fn a_tombstone_is_kept_if_a_home_may_have_forgotten_it() {
     let deletion = Deletion::ReapedEverywhere;
     let mut bench = Bench::start(Leaderless { deletion, ..quorums(1, 1, 3) }, 0);
     bench.ask(1, 1, delete());
-    let versions = bench.held().expect("the tombstone").versions();
+    let versions = held(&bench).expect("the tombstone").versions();
     let stored = Message::Stored { tag: tag(1, 1), versions };
     bench.receive(1, stored.clone());
     bench.receive(1, Message::Disregard(NONCE));
     bench.receive(2, stored);
-    assert!(bench.held().is_some());
+    assert!(held(&bench).is_some());
 }

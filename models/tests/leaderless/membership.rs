@@ -2,7 +2,7 @@
 //! membership.
 
 use super::bench::{
-    Bench, Inspect, author, quorums, read, receivers, register, replies, version, write, x,
+    Bench, author, held, quorums, read, receivers, register, replies, version, write, x,
 };
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet};
 use holdfast_leaderless::{
@@ -58,11 +58,11 @@ fn a_home_joins_once_a_majority_has_received_the_registers() {
     let tag = tag(1, after(1, &[0, 1, 2, 3]));
     let gathered = |piece| Message::Gathered { tag, after: None, piece };
     assert!(bench.receive(3, gathered(Piece::default())).is_empty(), "it was no home");
-    let held = piece(&["x"], None);
-    let spread = bench.receive(1, gathered(held.clone()));
-    let settle = Message::Settle { tag, piece: held.clone() };
+    let copied = piece(&["x"], None);
+    let spread = bench.receive(1, gathered(copied.clone()));
+    let settle = Message::Settle { tag, piece: copied.clone() };
     assert_eq!(spread.send, [(ReplicaId(2), settle.clone()), (ReplicaId(3), settle)]);
-    assert_eq!(bench.held(), Some(&held.registers[0].1), "the keeper is a home, too");
+    assert_eq!(held(&bench), Some(&copied.registers[0].1), "the keeper is a home, too");
     let waits = bench.ask(2, 1, remove(2));
     assert_eq!(replies(&waits), [(2, Outcome::Refused(Refusal::ChangeUnderWay))]);
     let settled = bench.receive(3, Message::Settled { tag, last: None });
@@ -74,11 +74,7 @@ fn a_home_joins_once_a_majority_has_received_the_registers() {
 fn ranges_are_transferred_one_after_the_other() {
     let mut bench = Bench::start(Leaderless { batch: 1, ..changing(1) }, 0);
     for (client, key) in [(2, "x"), (3, "y")] {
-        let mut store = write("1");
-        if let Operation::Write { key: at, .. } = &mut store {
-            *at = Key::from(key);
-        }
-        bench.ask(client, 1, store);
+        bench.ask(client, 1, Operation::Write { key: key.into(), value: "1".into() });
     }
     let first = bench.ask(1, 1, add(1));
     let tag = tag(1, after(1, &[0, 1]));
@@ -139,7 +135,7 @@ fn a_coordinator_with_outdated_homes_is_told_of_the_change_and_gets_no_answer() 
     let register = register(version(1, 3, 2), "1");
     let store = bench.receive(2, Message::Store { tag: before, key: x(), register });
     assert_eq!(store.send, outdated);
-    assert_eq!(bench.held(), None);
+    assert_eq!(held(&bench), None);
 }
 
 #[test]

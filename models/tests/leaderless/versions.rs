@@ -1,8 +1,6 @@
 //! Tests of how updates get their versions.
 
-use super::bench::{
-    Bench, Inspect, author, on, quorums, read, register, replies, version, write, x,
-};
+use super::bench::{Bench, author, held, on, quorums, read, register, replies, version, write, x};
 use holdfast_contract::vocabulary::{
     Context, Dot, Outcome, ReplicaId, Terms, Timestamp, Value, Version,
 };
@@ -13,7 +11,7 @@ fn alone(versions: Versions) -> Bench {
 }
 
 fn last(bench: &Bench) -> Option<Version> {
-    bench.held().and_then(Register::latest).map(|cell| cell.version)
+    held(bench).and_then(Register::latest).map(|cell| cell.version)
 }
 
 fn issued(time: u64, tick: u64, request: u64) -> Option<Version> {
@@ -71,7 +69,7 @@ fn a_dot_is_not_issued_twice() {
     bench.ask(1, 1, write("1"));
     bench.restart();
     bench.ask(2, 1, write("2"));
-    assert_eq!(bench.held().map(|register| register.cells.len()), Some(2));
+    assert_eq!(held(&bench).map(|register| register.cells.len()), Some(2));
 }
 
 #[test]

@@ -8,6 +8,11 @@ fn start(conflict: Conflict) -> Bench {
     Bench::start(Locking { conflict, ..Locking::wait_die(3) }, 0)
 }
 
+/// The same, where a lock expires after two ticks.
+fn expiring(conflict: Conflict) -> Bench {
+    Bench::start(Locking { life: LockLife::Ticks(2), conflict, ..Locking::wait_die(3) }, 0)
+}
+
 #[test]
 fn each_grant_of_a_key_has_a_higher_fencing_token() {
     let mut zero = start(Conflict::Die);
@@ -62,9 +67,7 @@ fn a_younger_waiting_transaction_is_aborted_when_an_older_one_gets_the_key() {
 
 #[test]
 fn an_expired_lock_is_granted_to_the_next_transaction_that_asks() {
-    let policy =
-        Locking { life: LockLife::Ticks(2), conflict: Conflict::Die, ..Locking::wait_die(3) };
-    let mut zero = Bench::start(policy, 0);
+    let mut zero = expiring(Conflict::Die);
     let (first, second) = (transaction(1, 1), transaction(1, 2));
     zero.receive(1, lock(first));
     zero.now = Timestamp(1);
@@ -77,8 +80,7 @@ fn an_expired_lock_is_granted_to_the_next_transaction_that_asks() {
 
 #[test]
 fn an_expired_lock_that_nobody_took_is_still_its_holders() {
-    let policy = Locking { life: LockLife::Ticks(2), ..Locking::wait_die(3) };
-    let mut zero = Bench::start(policy, 0);
+    let mut zero = expiring(Conflict::WaitDie);
     let holder = transaction(1, 1);
     zero.receive(1, lock(holder));
     zero.now = Timestamp(9);
@@ -88,9 +90,7 @@ fn an_expired_lock_that_nobody_took_is_still_its_holders() {
 
 #[test]
 fn a_prepared_transaction_does_not_expire() {
-    let policy =
-        Locking { life: LockLife::Ticks(2), conflict: Conflict::Die, ..Locking::wait_die(3) };
-    let mut zero = Bench::start(policy, 0);
+    let mut zero = expiring(Conflict::Die);
     let (first, second) = (transaction(1, 1), transaction(1, 2));
     zero.receive(1, lock(first));
     zero.receive(1, prepare(first, 1, 5));
@@ -100,9 +100,7 @@ fn a_prepared_transaction_does_not_expire() {
 
 #[test]
 fn a_waiting_transaction_that_is_granted_an_expired_lock_leaves_the_queue() {
-    let policy =
-        Locking { life: LockLife::Ticks(2), conflict: Conflict::Wait, ..Locking::wait_die(3) };
-    let mut zero = Bench::start(policy, 0);
+    let mut zero = expiring(Conflict::Wait);
     let (first, second) = (transaction(1, 1), transaction(1, 2));
     zero.receive(1, lock(first));
     assert!(sent(&zero.receive(2, lock(second))).is_empty(), "it waits");
@@ -115,9 +113,7 @@ fn a_waiting_transaction_that_is_granted_an_expired_lock_leaves_the_queue() {
 
 #[test]
 fn the_oldest_waiting_transaction_gets_an_expired_lock() {
-    let policy =
-        Locking { life: LockLife::Ticks(2), conflict: Conflict::Wait, ..Locking::wait_die(3) };
-    let mut zero = Bench::start(policy, 0);
+    let mut zero = expiring(Conflict::Wait);
     let (holder, older, younger) = (transaction(1, 1), transaction(1, 2), transaction(2, 2));
     zero.receive(1, lock(holder));
     zero.receive(2, lock(older));
@@ -128,8 +124,7 @@ fn the_oldest_waiting_transaction_gets_an_expired_lock() {
 
 #[test]
 fn younger_transactions_do_not_wait_for_an_older_one_that_gets_an_expired_lock() {
-    let policy = Locking { life: LockLife::Ticks(2), ..Locking::wait_die(3) };
-    let mut zero = Bench::start(policy, 0);
+    let mut zero = expiring(Conflict::WaitDie);
     let [first, second, holder] = [(1, 2), (2, 2), (3, 1)].map(|(time, of)| transaction(time, of));
     zero.receive(1, lock(holder));
     zero.receive(2, lock(second));

@@ -18,10 +18,7 @@ fn prepared(policy: Locking) -> Bench {
 }
 
 fn read(replica: &mut Bench) -> Outcome {
-    let [outcome] = &outcomes(&replica.ask(5, 1, Operation::Read { key: key() }))[..] else {
-        panic!("one answer")
-    };
-    outcome.clone()
+    replica.outcome(5, 1, Operation::Read { key: key() })
 }
 
 #[test]

@@ -19,7 +19,7 @@ fn found() -> impl Strategy<Value = Found> {
 }
 
 fn laws() -> Laws<Sharded> {
-    Laws::new(configurations(), messages(), timers())
+    Laws::new(configurations(), messages(), Just(Timer::Repeat))
 }
 
 fn configurations() -> impl Strategy<Value = Sharded> {
@@ -50,10 +50,6 @@ fn messages() -> impl Strategy<Value = Message> {
             found
         }),
     ]
-}
-
-fn timers() -> impl Strategy<Value = Timer> {
-    Just(Timer::Repeat)
 }
 
 fn refusals() -> impl Strategy<Value = Outcome> {

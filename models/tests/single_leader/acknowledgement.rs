@@ -1,6 +1,6 @@
 //! Tests the exact number of acknowledgements at which each acknowledgement rule commits an update.
 
-use super::bench::{Bench, Effects, Inspect, Roles};
+use super::bench::{Bench, Effects, Inspect, Roles, half_heard};
 use super::messages::{appended, at, done};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_single_leader::{AckRule, Eviction, SingleLeader, Timer};
@@ -60,8 +60,7 @@ fn every_replica_in_sync_is_waited_for_even_if_fewer_are_required() {
 
 #[test]
 fn duplicate_acknowledgements_of_one_follower_count_once() {
-    let mut bench = Bench::leader(rule(5, AckRule::Majority), 1);
-    bench.receive(1, appended(1, 1));
+    let mut bench = half_heard(rule(5, AckRule::Majority));
     assert_eq!(bench.receive(1, appended(1, 1)), Effects::none());
     assert_eq!(bench.positions(), (0, 0));
 }

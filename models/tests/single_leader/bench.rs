@@ -1,16 +1,26 @@
 //! A test bench that runs one participant in isolation, and the initial states that the tests use.
 
-use super::messages::{opened, write, written};
+use super::messages::{appended, opened, to, write, written};
 use holdfast_contract::bench;
 use holdfast_contract::protocol::{Persist, SyncPolicy};
 use holdfast_contract::vocabulary::{Epoch, Log, LogPosition, StateMachine};
 use holdfast_single_leader::{
-    Controller, Durable, Leader, Message, Participant, Remembered, Replica, Role, SingleLeader,
-    Timer,
+    AckRule, Controller, Durable, Election, Eviction, Leader, Message, Participant, Remembered,
+    Replica, Role, SingleLeader, Timer,
 };
 
 pub(super) type Bench = bench::Bench<SingleLeader>;
 pub(super) type Effects = holdfast_contract::protocol::Effects<SingleLeader>;
+
+pub(super) const MAJORITY: SingleLeader = SingleLeader::majority(3);
+
+/// Three replicas and a controller, replica 3.
+pub(super) const IN_SYNC: SingleLeader = SingleLeader {
+    ack: AckRule::InSync { at_least: 1 },
+    election: Election::Appointed { unclean: false },
+    eviction: Eviction::Registered,
+    ..MAJORITY
+};
 
 /// Replicas in their roles.
 pub(super) trait Roles: Sized {
@@ -43,8 +53,7 @@ impl Roles for Bench {
     }
 
     fn elected(policy: SingleLeader, epochs: &[u64]) -> Self {
-        let mut bench = Self::follower(policy, epochs);
-        bench.fire(Timer::Suspect);
+        let mut bench = candidate(policy, epochs);
         let epoch = bench.replica().durable.epoch;
         for voter in bench.replica().members.without(bench.me).iter() {
             bench.receive(voter.0, Message::Vote { epoch, granted: true, incarnation: 0 });
@@ -166,4 +175,35 @@ pub(super) fn compacted(
     before.for_each(|(_, entry)| snapshot.apply(entry));
     log.compact_to(LogPosition(position));
     (snapshot, log)
+}
+
+/// A follower in `epoch`, whose log of one entry of each of `epochs` is compacted up to `base`.
+pub(super) fn compacted_follower(
+    policy: SingleLeader,
+    epoch: u64,
+    epochs: &[u64],
+    base: u64,
+) -> Bench {
+    let (snapshot, log) = compacted(&policy, epochs, base);
+    let durable = Durable { snapshot, log, ..remembered(&policy, &[epoch]) };
+    Bench::boot(policy, 1, Some(Remembered::Replica(durable)), 0).0
+}
+
+/// Effects of a follower that sends this message to the leader and changes nothing.
+pub(super) fn says(message: Message) -> Effects {
+    Effects { send: vec![to(0, message)], arm: vec![Timer::Suspect], ..Effects::none() }
+}
+
+/// Replica 0, the first leader, with one write that only replica 1 has answered.
+pub(super) fn half_heard(policy: SingleLeader) -> Bench {
+    let mut bench = Bench::leader(policy, 1);
+    bench.receive(1, appended(1, 1));
+    bench
+}
+
+/// A [follower](Roles::follower) after its election timeout.
+pub(super) fn candidate(policy: SingleLeader, epochs: &[u64]) -> Bench {
+    let mut bench = Bench::follower(policy, epochs);
+    bench.fire(Timer::Suspect);
+    bench
 }

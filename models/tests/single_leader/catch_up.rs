@@ -1,11 +1,9 @@
 //! These tests cover snapshots and log compaction.
 
-use super::bench::{Bench, Effects, Inspect, Roles, compacted, remembered};
+use super::bench::{Bench, Effects, Inspect, Roles, compacted, compacted_follower, says};
 use super::messages::{append, appended, at, done, mark, not_appended, opened, to, vote, written};
 use holdfast_contract::vocabulary::Epoch;
-use holdfast_single_leader::{
-    AckRule, Durable, Message, ReadRule, Remembered, SingleLeader, Timer, Visibility,
-};
+use holdfast_single_leader::{AckRule, Message, ReadRule, SingleLeader, Timer, Visibility};
 
 const MAJORITY: SingleLeader =
     SingleLeader { read: ReadRule::FollowerLocal, ..SingleLeader::majority(3) };
@@ -19,12 +17,6 @@ fn snapshot(epoch: u64, epochs: &[u64], base: u64, commit: u64) -> Message {
     let (snapshot, log) = compacted(&MAJORITY, epochs, base);
     let entries = log.entries().clone();
     Message::Snapshot { epoch: Epoch(epoch), snapshot, entries, commit: at(commit), incarnation: 0 }
-}
-
-/// Effects of a follower that acknowledges this position and changes nothing.
-fn confirms(epoch: u64, position: u64) -> Effects {
-    let send = vec![to(0, appended(epoch, position))];
-    Effects { send, arm: vec![Timer::Suspect], ..Effects::none() }
 }
 
 /// Truncated entries are no longer candidates for compaction.
@@ -63,26 +55,16 @@ fn a_late_snapshot_does_not_truncate_the_log() {
     let mut bench = Bench::follower(MAJORITY, &[1, 1, 1]);
     bench.receive(0, append(1, mark(1, 3), &[], 3));
     let effects = bench.receive(0, snapshot(1, &[1, 1], 1, 1));
-    assert_eq!(effects, confirms(1, 2));
+    assert_eq!(effects, says(appended(1, 2)));
     assert_eq!(bench.epochs(), [1, 1, 1]);
     assert_eq!(bench.positions(), (3, 3));
 }
 
 #[test]
 fn a_snapshot_before_the_base_does_not_truncate_the_log() {
-    let (store, log) = compacted(&MAJORITY, &[1, 1, 1], 3);
-    let durable = Durable { snapshot: store, log, ..remembered(&MAJORITY, &[1]) };
-    let mut bench = Bench::boot(MAJORITY, 1, Some(Remembered::Replica(durable)), 0).0;
-    assert_eq!(bench.receive(0, snapshot(1, &[1, 1], 1, 2)), confirms(1, 2));
+    let mut bench = compacted_follower(MAJORITY, 1, &[1, 1, 1], 3);
+    assert_eq!(bench.receive(0, snapshot(1, &[1, 1], 1, 2)), says(appended(1, 2)));
     assert_eq!(bench.positions(), (3, 3));
-}
-
-/// A follower in epoch `epoch`, whose log of one entry of each of `epochs` is compacted up to
-/// `base`.
-fn compacted_follower(epoch: u64, epochs: &[u64], base: u64) -> Bench {
-    let (snapshot, log) = compacted(&MAJORITY, epochs, base);
-    let durable = Durable { snapshot, log, ..remembered(&MAJORITY, &[epoch]) };
-    Bench::boot(MAJORITY, 1, Some(Remembered::Replica(durable)), 0).0
 }
 
 /// Where one replica acknowledges alone, what it has compacted may be what the next leader lacks.
@@ -90,23 +72,23 @@ fn compacted_follower(epoch: u64, epochs: &[u64], base: u64) -> Bench {
 fn entries_that_end_before_the_base_are_not_assumed_to_match_compacted_ones() {
     let everything = [to(0, not_appended(3, None))];
     let from_base = [to(0, not_appended(3, Some(3)))];
-    let mut bench = compacted_follower(3, &[1, 1, 1], 3);
+    let mut bench = compacted_follower(MAJORITY, 3, &[1, 1, 1], 3);
     assert_eq!(bench.receive(0, append(3, mark(1, 1), &[opened(3)], 0)).send, everything);
     assert_eq!(bench.receive(0, append(3, mark(3, 2), &[], 0)).send, everything);
-    let mut bench = compacted_follower(3, &[1, 1, 2], 3);
+    let mut bench = compacted_follower(MAJORITY, 3, &[1, 1, 2], 3);
     assert_eq!(bench.receive(0, append(3, mark(1, 1), &[], 0)).send, from_base);
     assert_eq!(bench.receive(0, append(3, mark(2, 1), &[], 0)).send, [to(0, appended(3, 1))]);
-    let mut bench = compacted_follower(3, &[1, 1, 3], 3);
+    let mut bench = compacted_follower(MAJORITY, 3, &[1, 1, 3], 3);
     assert_eq!(bench.receive(0, append(3, mark(1, 1), &[], 0)).send, [to(0, appended(3, 1))]);
 }
 
 #[test]
 fn entries_that_reach_the_base_are_compared_there() {
     let everything = [to(0, not_appended(3, None))];
-    let mut bench = compacted_follower(3, &[1, 1], 2);
+    let mut bench = compacted_follower(MAJORITY, 3, &[1, 1], 2);
     let same = [written(1, 1), written(1, 2), opened(3)];
     assert_eq!(bench.receive(0, append(3, mark(0, 0), &same, 0)).send, [to(0, appended(3, 3))]);
-    let mut bench = compacted_follower(3, &[1, 1], 2);
+    let mut bench = compacted_follower(MAJORITY, 3, &[1, 1], 2);
     let other = [written(1, 1), opened(2), opened(3)];
     assert_eq!(bench.receive(0, append(3, mark(0, 0), &other, 0)).send, everything);
     assert_eq!(bench.receive(0, append(3, mark(2, 2), &[opened(3)], 0)).send, everything);
@@ -118,7 +100,7 @@ fn entries_that_reach_the_base_are_compared_there() {
 #[test]
 fn a_late_snapshot_of_an_earlier_epochs_entries_drops_nothing() {
     for (epochs, answer) in [([1, 1, 3], appended(3, 1)), ([1, 1, 2], not_appended(3, Some(3)))] {
-        let mut bench = compacted_follower(3, &epochs, 3);
+        let mut bench = compacted_follower(MAJORITY, 3, &epochs, 3);
         assert_eq!(bench.receive(0, snapshot(3, &[1], 1, 1)).send, [to(0, answer)]);
         assert_eq!(bench.positions(), (3, 3));
     }
@@ -126,7 +108,7 @@ fn a_late_snapshot_of_an_earlier_epochs_entries_drops_nothing() {
 
 #[test]
 fn a_snapshot_replaces_a_longer_diverged_log_that_is_compacted() {
-    let mut bench = compacted_follower(3, &[1, 1, 1], 3);
+    let mut bench = compacted_follower(MAJORITY, 3, &[1, 1, 1], 3);
     bench.receive(0, snapshot(3, &[1, 3], 0, 0));
     assert_eq!(bench.epochs(), [1, 3]);
 }
@@ -135,7 +117,7 @@ fn a_snapshot_replaces_a_longer_diverged_log_that_is_compacted() {
 fn a_snapshot_replaces_a_longer_diverged_log() {
     let mut bench = Bench::follower(MAJORITY, &[1, 1, 1]);
     let effects = bench.receive(0, snapshot(2, &[1, 2], 0, 0));
-    assert_eq!(effects, Effects { persist: bench.synced(), ..confirms(2, 2) });
+    assert_eq!(effects, Effects { persist: bench.synced(), ..says(appended(2, 2)) });
     assert_eq!(bench.epochs(), [1, 2]);
 }
 

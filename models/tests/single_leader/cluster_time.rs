@@ -4,15 +4,20 @@
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use super::bench::{Bench, Inspect, Roles};
-use super::messages::{append, appended, asked, mark, value};
+use super::messages::{append, appended, asked, confirmed, mark, value};
 use holdfast_contract::bench::outcome;
 use holdfast_contract::protocol::Readings;
 use holdfast_contract::vocabulary::{
-    Deadline, Epoch, Key, LogEntry, Operation, Outcome, Refusal, Timestamp,
+    Deadline, Key, LogEntry, Operation, Outcome, Refusal, Timestamp,
 };
-use holdfast_single_leader::SingleLeader;
+use holdfast_single_leader::{ReadRule, SingleLeader};
 
 const POLICY: SingleLeader = SingleLeader::majority(3);
+const LOCAL: SingleLeader = SingleLeader { read: ReadRule::LeaderLocal, ..POLICY };
+
+fn reading(keys: &[Key]) -> Operation {
+    Operation::Transact { reads: keys.to_vec(), writes: Vec::new(), unchanged: Vec::new() }
+}
 
 fn writing(writes: &[(Key, Option<u64>)]) -> Operation {
     let value = |time| Deadline::Cluster(Timestamp(time)).value();
@@ -93,15 +98,11 @@ fn a_step_of_the_wall_clock_affects_only_absolute_deadlines() {
 
 #[test]
 fn a_read_that_finds_an_expired_key_logs_no_value() {
-    let mut bench = Bench::leader(
-        SingleLeader { read: holdfast_single_leader::ReadRule::LeaderLocal, ..POLICY },
-        1,
-    );
+    let mut bench = Bench::leader(LOCAL, 1);
     bench.ask(2, 1, logging(0));
     bench.receive(1, appended(1, 2));
     bench.now = Timestamp(2_000);
-    let reads = vec![Key::from("lock"), Key::from("x")];
-    let read = Operation::Transact { reads, writes: Vec::new(), unchanged: Vec::new() };
+    let read = reading(&[Key::from("lock"), Key::from("x")]);
     bench.ask(3, 1, read.clone());
     assert!(bench.ask(3, 1, read.clone()).reply.is_empty(), "the deletion is not committed");
     assert_eq!(outcome(&bench.receive(1, appended(1, 3))), Outcome::Refused(Refusal::ReadAgain));
@@ -163,8 +164,7 @@ fn a_read_deletes_a_cancelled_ttl_if_the_leader_takes_updates_and_is_never_refus
         bench.ask(1, 1, logging(0));
         bench.ask(2, 1, Operation::Write { key: "lock".into(), value: "2".into() });
         bench.receive(1, appended(1, 2));
-        let reads = vec![Key::from("lock").deadline()];
-        let ttl = Operation::Transact { reads, writes: Vec::new(), unchanged: Vec::new() };
+        let ttl = reading(&[Key::from("lock").deadline()]);
         assert_eq!(bench.ask(3, 1, ttl).reply, []);
         assert_eq!(bench.replica().durable.log.last_mark(), mark(1, entries));
     }
@@ -215,20 +215,13 @@ fn a_replica_that_starts_from_a_snapshot_has_the_cluster_time_at_once() {
 
 #[test]
 fn a_read_that_was_put_off_once_is_answered_although_another_key_has_expired_since() {
-    let mut bench = Bench::leader(
-        SingleLeader { read: holdfast_single_leader::ReadRule::LeaderLocal, ..POLICY },
-        0,
-    );
+    let mut bench = Bench::leader(LOCAL, 0);
     let later = Key::from("later");
     bench.ask(2, 1, logging(0));
     bench.ask(4, 1, writing(&[(later.clone(), Some(1)), (later.deadline(), Some(3_000))]));
     bench.receive(1, appended(1, 2));
     bench.now = Timestamp(2_000);
-    let read = Operation::Transact {
-        reads: vec![Key::from("lock"), later],
-        writes: Vec::new(),
-        unchanged: Vec::new(),
-    };
+    let read = reading(&[Key::from("lock"), later]);
     bench.ask(3, 1, read.clone());
     bench.receive(1, appended(1, 3));
     bench.now = Timestamp(4_000);
@@ -248,14 +241,12 @@ fn a_write_takes_effect_while_the_deletion_of_its_expired_key_is_not_committed()
 
 #[test]
 fn a_read_of_a_ttl_waits_until_the_deletion_of_its_expired_key_is_committed() {
-    let policy = SingleLeader { read: holdfast_single_leader::ReadRule::LeaderLocal, ..POLICY };
-    let (mut bench, key) = (Bench::leader(policy, 0), Key::from("lock"));
+    let (mut bench, key) = (Bench::leader(LOCAL, 0), Key::from("lock"));
     bench.ask(2, 1, logging(0));
     bench.receive(1, appended(1, 1));
     bench.now = Timestamp(2_000);
     bench.ask(3, 1, Operation::Read { key: key.clone() });
-    let (reads, writes, unchanged) = (vec![key.deadline()], Vec::new(), Vec::new());
-    assert_eq!(bench.ask(4, 1, Operation::Transact { reads, writes, unchanged }).reply, []);
+    assert_eq!(bench.ask(4, 1, reading(&[key.deadline()])).reply, []);
     let replies = bench.receive(1, appended(1, 3)).reply;
     assert_eq!(replies[1].1.outcome, Outcome::Transacted(vec![None]));
 }
@@ -277,7 +268,7 @@ fn a_queued_read_does_not_find_a_key_that_expired_before_its_write_was_committed
     bench.ask(4, 1, Operation::Read { key });
     bench.receive(1, appended(1, 1));
     assert_eq!(
-        bench.receive(1, confirmed()).reply[0].1.outcome,
+        bench.receive(1, confirmed(1, 1, 0)).reply[0].1.outcome,
         Outcome::Refused(Refusal::ReadAgain)
     );
 }
@@ -294,10 +285,6 @@ fn a_leader_keeps_its_cluster_time_until_a_clear_is_committed() {
     assert!(!bench.replica().replayed.has_anchor());
 }
 
-fn confirmed() -> holdfast_single_leader::Message {
-    holdfast_single_leader::Message::Confirmed { epoch: Epoch(1), round: 1, asked_at: Timestamp(0) }
-}
-
 #[test]
 fn a_queued_read_finds_a_key_that_has_expired_only_since_it_arrived() {
     let mut bench = Bench::leader(POLICY, 0);
@@ -305,14 +292,16 @@ fn a_queued_read_finds_a_key_that_has_expired_only_since_it_arrived() {
     bench.receive(1, appended(1, 1));
     bench.ask(3, 1, Operation::Read { key: "lock".into() });
     bench.now = Timestamp(2_000);
-    assert_eq!(bench.receive(1, confirmed()).reply[0].1.outcome, Outcome::Found(Some(value(1))));
+    assert_eq!(
+        bench.receive(1, confirmed(1, 1, 0)).reply[0].1.outcome,
+        Outcome::Found(Some(value(1)))
+    );
 }
 
 #[test]
 fn a_repeated_read_is_not_refused_again_while_another_key_is_being_deleted() {
     let (mut bench, other) = (Bench::leader(POLICY, 0), Key::from("other"));
-    let (reads, writes, unchanged) = (vec!["lock".into(), other.clone()], Vec::new(), Vec::new());
-    let both = Operation::Transact { reads, writes, unchanged };
+    let both = reading(&["lock".into(), other.clone()]);
     bench.ask(2, 1, logging(0));
     bench.ask(2, 2, writing(&[(other.clone(), Some(1)), (other.deadline(), Some(3_000))]));
     bench.now = Timestamp(2_000);
@@ -322,7 +311,7 @@ fn a_repeated_read_is_not_refused_again_while_another_key_is_being_deleted() {
     bench.ask(4, 1, Operation::Read { key: other });
     bench.ask(3, 1, both);
     assert_eq!(
-        bench.receive(1, confirmed()).reply[0].1.outcome,
+        bench.receive(1, confirmed(1, 1, 0)).reply[0].1.outcome,
         Outcome::Transacted(vec![None, Some(value(1))])
     );
 }

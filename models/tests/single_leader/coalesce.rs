@@ -4,12 +4,11 @@ use super::generate::configurations;
 use proptest::collection::vec;
 use proptest::prelude::*;
 
-use super::bench::{Bench, Inspect};
+use super::bench::{Bench, Inspect, MAJORITY};
 use super::messages::{append, appended, appended_after, confirm, mark, opened, written};
 use holdfast_contract::vocabulary::{LogEntry, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{Message, SingleLeader};
 
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
 const ROOM: usize = 1_000;
 
 fn coalesced(policy: SingleLeader, mut earlier: Message, later: &Message) -> Option<Message> {

@@ -1,7 +1,7 @@
 //! These tests cover witnesses and arbiters, the members that store no data.
 
 use super::bench::{Bench, Inspect, Roles, compacted};
-use super::messages::{append, appended, at, mark, refused, request_vote, to, vote};
+use super::messages::{add, append, appended, at, mark, refused, remove, request_vote, to, vote};
 use holdfast_contract::vocabulary::{Epoch, Operation, Refusal, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{
     Contact, Election, Leaving, Message, Persistence, SingleLeader, Timer,
@@ -27,22 +27,21 @@ fn a_witness_refuses_candidates_that_lack_what_it_acknowledged() {
 
 #[test]
 fn a_witness_hears_of_an_entry_only_once_the_leaders_disk_has_it() {
-    let write = || Operation::Write { key: "x".into(), value: "1".into() };
     let mut bench =
         Bench::start(SingleLeader { persistence: Persistence::InParallel, ..WITNESSED }, 0);
-    assert!(bench.ask(1, 1, write()).send.contains(&to(2, append(1, mark(0, 0), &[], 0))));
+    assert!(bench.write(1).send.contains(&to(2, append(1, mark(0, 0), &[], 0))));
     assert_eq!(bench.receive(0, appended(1, 1)).send, [to(2, append(1, mark(1, 1), &[], 0))]);
     assert_eq!(bench.leading().followers[&ReplicaId(2)].held, at(1));
 
     let mut bench =
         Bench::start(SingleLeader { persistence: Persistence::WhileSending, ..WITNESSED }, 0);
-    assert_eq!(bench.ask(1, 1, write()).persist, bench.synced());
+    assert_eq!(bench.write(1).persist, bench.synced());
 }
 
 #[test]
 fn a_leaving_leader_tells_a_witness_only_what_a_successor_has() {
     let mut bench = Bench::start(WITNESSED, 0);
-    bench.ask(1, 1, Operation::RemoveReplica(ReplicaId(0)));
+    bench.ask(1, 1, remove(0));
     let heard = |position| to(2, append(1, mark(position, position), &[], 0));
     assert!(bench.ask(2, 1, Operation::Clear).send.contains(&heard(0)));
     assert_eq!(bench.receive(1, appended(1, 1)).send, [heard(1)]);
@@ -81,7 +80,6 @@ fn members_without_data_do_not_lead() {
 /// Otherwise no update would ever be acknowledged, or no member could lead.
 #[test]
 fn enough_members_with_data_stay() {
-    let remove = |replica| Operation::RemoveReplica(ReplicaId(replica));
     for (policy, removed) in [(ARBITRATED, 1), (WITNESSED, 1)] {
         let mut bench = Bench::start(policy, 0);
         let reply = bench.ask(1, 1, remove(removed)).reply;
@@ -92,7 +90,7 @@ fn enough_members_with_data_stay() {
     let members = ReplicaSet::of(&[0, 1, 2]);
     let two_arbiters = ReplicaSet::of(&[2, 3]);
     let policy = SingleLeader { members, arbiters: two_arbiters, ..SingleLeader::majority(4) };
-    let reply = Bench::start(policy, 0).ask(1, 1, Operation::AddReplica(ReplicaId(3))).reply;
+    let reply = Bench::start(policy, 0).ask(1, 1, add(3)).reply;
     assert_eq!(reply, [refused(1, Refusal::ChangeImpossible)]);
     let mut bench = Bench::leader(WITNESSED, 0);
     bench.ask(1, 1, remove(1));

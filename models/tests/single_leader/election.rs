@@ -1,12 +1,10 @@
 //! These tests cover elections: which members a candidate asks, which candidate may win, and which
 //! state is persisted before a message is sent.
 
-use super::bench::{Bench, Effects, Inspect, Roles, compacted, log, remembered};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, candidate, compacted_follower, log};
 use super::messages::{mark, request_vote, to, vote};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_single_leader::{Candidate, Durable, Message, Remembered, Role, SingleLeader, Timer};
-
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
+use holdfast_single_leader::{Candidate, Message, Role, SingleLeader, Timer};
 
 /// Effects of a voter that sends this answer and changes nothing.
 fn answers(candidate: u8, epoch: u64, granted: bool) -> Effects {
@@ -50,8 +48,7 @@ fn no_candidate_gets_a_vote_in_the_first_epoch() {
 
 #[test]
 fn a_candidate_votes_for_no_rival_in_its_epoch() {
-    let mut bench = Bench::follower(MAJORITY, &[1]);
-    bench.fire(Timer::Suspect);
+    let mut bench = candidate(MAJORITY, &[1]);
     assert!(!grants(&bench.receive(2, request_vote(2, mark(9, 9)))));
 }
 
@@ -79,8 +76,7 @@ fn a_candidate_whose_log_is_behind_is_refused() {
 
 /// How many members beside the candidate must agree; nothing if all of them are not enough.
 fn votes_needed(policy: SingleLeader) -> Option<u8> {
-    let mut bench = Bench::follower(policy, &[]);
-    bench.fire(Timer::Suspect);
+    let mut bench = candidate(policy, &[]);
     let others = (0..policy.replicas).filter(|id| *id != 1);
     let leads = |bench: &Bench| matches!(bench.replica().role, Role::Leader(_));
     if leads(&bench) {
@@ -103,8 +99,7 @@ fn a_majority_that_includes_the_candidate_elects_it() {
 
 #[test]
 fn duplicate_votes_count_once() {
-    let mut bench = Bench::follower(SingleLeader::majority(5), &[]);
-    bench.fire(Timer::Suspect);
+    let mut bench = candidate(SingleLeader::majority(5), &[]);
     assert_eq!(bench.receive(0, vote(2, true)), Effects::none());
     assert_eq!(bench.receive(0, vote(2, true)), Effects::none());
     let granted = ReplicaSet::of(&[0, 1]);
@@ -115,16 +110,14 @@ fn duplicate_votes_count_once() {
 #[test]
 fn the_vote_of_a_non_member_does_not_count() {
     let policy = SingleLeader { replicas: 5, ..MAJORITY };
-    let mut bench = Bench::follower(policy, &[]);
-    bench.fire(Timer::Suspect);
+    let mut bench = candidate(policy, &[]);
     assert_eq!(bench.receive(3, vote(2, true)), Effects::none());
     assert!(matches!(bench.replica().role, Role::Candidate(_)));
 }
 
 #[test]
 fn a_vote_for_an_older_candidacy_does_not_count() {
-    let mut bench = Bench::follower(MAJORITY, &[]);
-    bench.fire(Timer::Suspect);
+    let mut bench = candidate(MAJORITY, &[]);
     bench.fire(Timer::Suspect);
     assert_eq!(bench.receive(0, vote(2, true)), Effects::none());
     assert!(matches!(bench.replica().role, Role::Candidate(_)));
@@ -133,8 +126,6 @@ fn a_vote_for_an_older_candidacy_does_not_count() {
 /// The candidate's log is compared where the log ends, not where it was compacted.
 #[test]
 fn a_candidate_with_a_compacted_log_sends_the_mark_of_its_last_entry() {
-    let (snapshot, log) = compacted(&MAJORITY, &[1, 2], 2);
-    let durable = Durable { snapshot, log, ..remembered(&MAJORITY, &[2]) };
-    let mut bench = Bench::boot(MAJORITY, 1, Some(Remembered::Replica(durable)), 0).0;
+    let mut bench = compacted_follower(MAJORITY, 2, &[1, 2], 2);
     assert_eq!(bench.fire(Timer::Suspect).send[0], to(0, request_vote(3, mark(2, 2))));
 }

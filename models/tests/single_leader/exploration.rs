@@ -11,7 +11,7 @@ use holdfast_single_leader::scenarios::SECTIONS;
 /// those.
 const SMALL: usize = 500;
 
-fn scenarios() -> impl Iterator<Item = &'static Scenario<SingleLeader>> {
+pub(super) fn scenarios() -> impl Iterator<Item = &'static Scenario<SingleLeader>> {
     SECTIONS.iter().flat_map(|section| section.scenarios)
 }
 

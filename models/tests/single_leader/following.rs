@@ -1,19 +1,10 @@
 //! These tests cover log replication at a follower: how it extends its log, and from which leader
 //! it accepts entries.
 
-use super::bench::{Bench, Effects, Inspect, Roles, compacted, remembered};
-use super::messages::{append, appended, mark, opened, to, written};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, candidate, compacted_follower, says};
+use super::messages::{append, appended, mark, opened, written};
 use holdfast_contract::protocol::SyncPolicy;
-use holdfast_single_leader::{
-    AckMeans, Durable, Election, Message, Remembered, Role, SingleLeader, Timer,
-};
-
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
-
-/// Effects of a follower that sends this message to the leader and changes nothing.
-fn says(message: Message) -> Effects {
-    Effects { send: vec![to(0, message)], arm: vec![Timer::Suspect], ..Effects::none() }
-}
+use holdfast_single_leader::{AckMeans, Election, Role, SingleLeader};
 
 /// PostgreSQL, `synchronous_commit`: `remote_write` against `on`.
 #[test]
@@ -47,9 +38,7 @@ fn a_late_shorter_message_does_not_truncate_the_log() {
 
 #[test]
 fn entries_before_the_base_are_known_to_agree() {
-    let (snapshot, log) = compacted(&MAJORITY, &[1, 1], 2);
-    let durable = Durable { snapshot, log, ..remembered(&MAJORITY, &[1]) };
-    let mut bench = Bench::boot(MAJORITY, 1, Some(Remembered::Replica(durable)), 0).0;
+    let mut bench = compacted_follower(MAJORITY, 1, &[1, 1], 2);
     let late = append(1, mark(0, 0), &[written(1, 1)], 0);
     assert_eq!(bench.receive(0, late), says(appended(1, 1)));
     let entries = [written(1, 1), written(1, 2), written(1, 3)];
@@ -80,8 +69,7 @@ fn the_commit_index_does_not_decrease() {
 #[test]
 fn two_leaders_of_one_epoch_do_not_follow_each_other() {
     let policy = SingleLeader { election: Election::Anyone, ..MAJORITY };
-    let mut bench = Bench::follower(policy, &[1]);
-    bench.fire(Timer::Suspect);
+    let mut bench = candidate(policy, &[1]);
     assert_eq!(bench.receive(2, append(2, mark(1, 1), &[opened(2)], 0)), Effects::none());
     assert!(matches!(bench.replica().role, Role::Leader(_)));
 }

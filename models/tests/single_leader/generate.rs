@@ -8,9 +8,9 @@ use proptest::option;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use super::messages::{asked, at, mark, opened};
+use super::messages::{asked, at, confirm, confirmed, mark, opened, request_vote, vote};
 use holdfast_contract::vocabulary::{
-    Epoch, LogEntry, LogMark, Operation, ReplicaId, ReplicaSet, StateMachine, Timestamp,
+    Epoch, LogEntry, LogMark, Operation, ReplicaId, ReplicaSet, StateMachine,
 };
 use holdfast_single_leader::spelling::ELECTIONS;
 use holdfast_single_leader::{AckRule, Message, ReadRule, Registry, SingleLeader, Timer};
@@ -151,7 +151,6 @@ fn timers() -> impl Strategy<Value = Timer> {
 fn messages() -> impl Strategy<Value = Message> {
     let epoch = || (0..5_u64).prop_map(Epoch);
     let position = || numbers().prop_map(at);
-    let asked_at = || numbers().prop_map(Timestamp);
     let replication = prop_oneof![
         3 => (epoch(), marks(), entries(), position()).prop_map(
             |(epoch, previous, entries, commit)| Message::Append { epoch, previous, entries, commit, incarnation: 0 }
@@ -181,30 +180,19 @@ fn messages() -> impl Strategy<Value = Message> {
             }
         ),
     ];
-    let leading =
-        prop_oneof![
-            (epoch(), marks()).prop_map(|(epoch, last)| Message::RequestVote {
-                epoch,
-                last,
-                incarnation: 0
-            }),
-            (epoch(), any::<bool>()).prop_map(|(epoch, granted)| Message::Vote {
-                epoch,
-                granted,
-                incarnation: 0
-            }),
-            (epoch(), marks()).prop_map(|(epoch, last)| Message::PreVote { epoch, last }),
-            epoch().prop_map(|epoch| Message::PreVoted { epoch }),
-            (epoch(), marks()).prop_map(|(epoch, last)| Message::TakeOver { epoch, last }),
-            (epoch(), numbers(), asked_at())
-                .prop_map(|(epoch, round, asked_at)| Message::Confirm { epoch, round, asked_at }),
-            (epoch(), numbers(), asked_at())
-                .prop_map(|(epoch, round, asked_at)| Message::Confirmed { epoch, round, asked_at }),
-            (numbers(), sets())
-                .prop_map(|(version, in_sync)| Message::Propose { version, in_sync }),
-            (numbers(), any::<bool>())
-                .prop_map(|(incarnation, unclean)| Message::Register { incarnation, unclean }),
-            registries().prop_map(Message::Announce),
-        ];
+    let leading = prop_oneof![
+        (epoch(), marks()).prop_map(|(epoch, last)| request_vote(epoch.0, last)),
+        (epoch(), any::<bool>()).prop_map(|(epoch, granted)| vote(epoch.0, granted)),
+        (epoch(), marks()).prop_map(|(epoch, last)| Message::PreVote { epoch, last }),
+        epoch().prop_map(|epoch| Message::PreVoted { epoch }),
+        (epoch(), marks()).prop_map(|(epoch, last)| Message::TakeOver { epoch, last }),
+        (epoch(), numbers(), numbers()).prop_map(|(epoch, round, at)| confirm(epoch.0, round, at)),
+        (epoch(), numbers(), numbers())
+            .prop_map(|(epoch, round, at)| confirmed(epoch.0, round, at)),
+        (numbers(), sets()).prop_map(|(version, in_sync)| Message::Propose { version, in_sync }),
+        (numbers(), any::<bool>())
+            .prop_map(|(incarnation, unclean)| Message::Register { incarnation, unclean }),
+        registries().prop_map(Message::Announce),
+    ];
     prop_oneof![replication, leading]
 }

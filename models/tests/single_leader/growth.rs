@@ -1,8 +1,10 @@
 //! These tests cover clusters whose members have changed: restarts of added replicas, changes that
 //! would leave too few members, and recovery from lost data.
 
-use super::bench::{Bench, Inspect, Roles, remembered};
-use super::messages::{append, appended, asked, at, mark, refused, request_vote, to, vote};
+use super::bench::{Bench, Inspect, Roles, half_heard, remembered};
+use super::messages::{
+    add, append, appended, asked, at, mark, refused, remove, request_vote, to, vote,
+};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
     Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Request, RequestId, Terms, Token,
@@ -20,14 +22,6 @@ const CHECKED: SingleLeader = SingleLeader {
 
 const GROWING: SingleLeader = SingleLeader { members: ReplicaSet::first(1), ..CHECKED };
 
-const fn add(replica: u8) -> Operation {
-    Operation::AddReplica(ReplicaId(replica))
-}
-
-const fn remove(replica: u8) -> Operation {
-    Operation::RemoveReplica(ReplicaId(replica))
-}
-
 /// A disk whose log has these changes.
 fn disk(policy: &SingleLeader, changes: &[Operation]) -> Remembered {
     let mut durable = remembered(policy, &[]);
@@ -35,13 +29,6 @@ fn disk(policy: &SingleLeader, changes: &[Operation]) -> Remembered {
         durable.log.append(asked(1, 1, request, change.clone()));
     }
     Remembered::Replica(durable)
-}
-
-/// A leader whose first write is committed, and which only replica 1 has answered.
-fn half_heard(policy: SingleLeader) -> Bench {
-    let mut bench = Bench::leader(policy, 1);
-    bench.receive(1, appended(1, 1));
-    bench
 }
 
 fn refuses(bench: &mut Bench, change: Operation) -> bool {
@@ -220,8 +207,7 @@ fn the_only_member_compacts_at_its_heartbeats() {
             compact_after: Some(9),
             ..SingleLeader::majority(2)
         };
-        let mut bench = Bench::leader(policy, 1);
-        bench.receive(1, appended(1, 1));
+        let mut bench = half_heard(policy);
         for paced in [policy.marking().keeping_entries(), policy.compacting()] {
             bench.protocol = paced;
             bench.fire(Timer::Heartbeat);

@@ -1,8 +1,8 @@
 //! Tests each rule of leadership transfer.
 
 use super::bench::{Bench, Effects};
-use super::messages::mark;
-use holdfast_contract::vocabulary::{Epoch, LogMark, Operation, ReplicaId};
+use super::messages::{add, mark};
+use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId};
 use holdfast_single_leader::{Election, Leaving, Message, ReadRule, SingleLeader, Timer};
 
 const HANDS_OVER: SingleLeader =
@@ -38,6 +38,6 @@ fn a_leader_may_hand_over_to_each_member_also_to_a_new_one() {
     let mut bench = Bench::start(SingleLeader { replicas: 4, ..HANDS_OVER }, 0);
     let may_succeed = |bench: &Bench, id| bench.armed.contains(&Timer::HandOver(ReplicaId(id)));
     assert_eq!([1, 2, 3].map(|id| may_succeed(&bench, id)), [true, true, false]);
-    bench.ask(1, 1, Operation::AddReplica(ReplicaId(3)));
+    bench.ask(1, 1, add(3));
     assert!(may_succeed(&bench, 3));
 }

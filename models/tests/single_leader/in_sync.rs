@@ -3,23 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use super::bench::{Bench, Effects, Inspect, Roles};
+use super::bench::{Bench, Effects, IN_SYNC, Inspect, Roles, half_heard};
 use super::messages::{
     append, appended, appended_after, at, done, mark, not_appended, opened, propose, refused, to,
     written,
 };
 use holdfast_contract::vocabulary::{Epoch, Refusal, ReplicaId, ReplicaSet};
-use holdfast_single_leader::{
-    AckRule, Election, Eviction, Message, Registry, Role, SingleLeader, Timer,
-};
-
-/// Three replicas and a controller, replica 3.
-const IN_SYNC: SingleLeader = SingleLeader {
-    ack: AckRule::InSync { at_least: 1 },
-    election: Election::Appointed { unclean: false },
-    eviction: Eviction::Registered,
-    ..SingleLeader::majority(3)
-};
+use holdfast_single_leader::{AckRule, Message, Registry, Role, SingleLeader, Timer};
 
 const fn evict(follower: u8) -> Timer {
     Timer::Evict(ReplicaId(follower))
@@ -43,8 +33,7 @@ fn announce(epoch: u64, version: u64, leader: u8, in_sync: &[u8]) -> Message {
 /// Replica 0, the first leader, with one update that replicas 1 and 2 hold, and with replica 1
 /// dropped from the registry.
 fn leader_of_two() -> Bench {
-    let mut bench = Bench::leader(IN_SYNC, 1);
-    bench.receive(1, appended(1, 1));
+    let mut bench = half_heard(IN_SYNC);
     bench.receive(2, appended(1, 1));
     bench.fire(evict(1));
     bench.receive(3, announce(1, 1, 0, &[0, 2]));

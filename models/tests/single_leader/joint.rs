@@ -1,9 +1,9 @@
 //! These tests cover joint consensus.
 
 use super::bench::{Bench, Inspect, Roles};
-use super::messages::{append, appended, asked, at, mark, opened};
-use holdfast_contract::vocabulary::{Epoch, Operation, ReplicaId, ReplicaSet};
-use holdfast_single_leader::{Changing, Message, SingleLeader, Timer};
+use super::messages::{add, append, appended, asked, at, mark, opened, remove, vote};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_single_leader::{Changing, SingleLeader, Timer};
 
 const JOINTLY: SingleLeader = SingleLeader {
     members: ReplicaSet::first(3),
@@ -15,8 +15,7 @@ const JOINTLY: SingleLeader = SingleLeader {
 fn growing() -> Bench {
     let mut bench = Bench::leader(JOINTLY, 0);
     for added in [3, 4] {
-        let add = Operation::AddReplica(ReplicaId(added));
-        assert_eq!(bench.ask(added.into(), 1, add).reply, []);
+        assert_eq!(bench.ask(added.into(), 1, add(added)).reply, []);
     }
     bench
 }
@@ -31,8 +30,7 @@ fn a_joint_change_needs_both_majorities_and_ends_with_an_entry_of_its_own() {
     assert_eq!(bench.receive(1, appended(1, 2)).reply, []);
     assert_eq!(bench.replica().commit_position, at(2));
     assert_eq!(bench.replica().durable.log.last_position(), at(3));
-    let again = Operation::AddReplica(ReplicaId(3));
-    assert_eq!(bench.ask(3, 1, again).reply, [], "the old members may not go yet");
+    assert_eq!(bench.ask(3, 1, add(3)).reply, [], "the old members may not go yet");
     bench.receive(3, appended(1, 3));
     let answered = bench.receive(4, appended(1, 3)).reply;
     assert_eq!(answered.len(), 2, "the new members end the change: {answered:?}");
@@ -43,7 +41,7 @@ fn a_joint_change_needs_both_majorities_and_ends_with_an_entry_of_its_own() {
 fn a_change_counts_once_committed() {
     let changing = Changing::JointlyOnceCommitted;
     let mut bench = Bench::start(SingleLeader { changing, ..JOINTLY }, 0);
-    bench.ask(1, 1, Operation::AddReplica(ReplicaId(3)));
+    bench.ask(1, 1, add(3));
     bench.write(1);
     bench.receive(1, appended(1, 1));
     assert_eq!(bench.replica().commit_position, at(1), "two of the three old members");
@@ -58,12 +56,11 @@ fn a_candidate_in_a_joint_change_needs_both_majorities() {
     let mut bench = growing();
     bench.restart();
     bench.fire(Timer::Suspect);
-    let epoch = Epoch(2);
     for voter in [3, 4] {
-        bench.receive(voter, Message::Vote { epoch, granted: true, incarnation: 0 });
+        bench.receive(voter, vote(2, true));
     }
     assert_eq!(bench.replica().leader, None);
-    bench.receive(2, Message::Vote { epoch, granted: true, incarnation: 0 });
+    bench.receive(2, vote(2, true));
     assert_eq!(bench.replica().leader, Some(ReplicaId(0)));
 }
 
@@ -71,8 +68,8 @@ fn a_candidate_in_a_joint_change_needs_both_majorities() {
 /// is committed.
 fn informed(policy: SingleLeader) -> Bench {
     let mut bench = Bench::start(policy, 1);
-    let add = |client, id| asked(1, client, 1, Operation::AddReplica(ReplicaId(id)));
-    bench.receive(0, append(1, mark(0, 0), &[add(1, 3), add(2, 4)], 2));
+    let added = |client, id| asked(1, client, 1, add(id));
+    bench.receive(0, append(1, mark(0, 0), &[added(1, 3), added(2, 4)], 2));
     assert_eq!(bench.replica().commit_position, at(2));
     bench
 }
@@ -83,7 +80,7 @@ fn a_new_leader_ends_a_joint_change_once_it_has_committed_an_entry_of_its_own() 
     let mut bench = informed(JOINTLY);
     bench.fire(Timer::Suspect);
     for voter in [2, 3] {
-        bench.receive(voter, Message::Vote { epoch: Epoch(2), granted: true, incarnation: 0 });
+        bench.receive(voter, vote(2, true));
     }
     assert_eq!(bench.replica().leader, Some(ReplicaId(1)));
     assert_eq!(bench.epochs(), [1, 1, 2]);
@@ -101,8 +98,8 @@ fn a_log_is_not_compacted_up_to_an_entry_in_a_joint_change() {
 #[test]
 fn the_outgoing_members_of_a_second_change_are_the_result_of_the_first() {
     let mut bench = Bench::start(JOINTLY, 1);
-    let added = asked(1, 1, 1, Operation::AddReplica(ReplicaId(3)));
-    let removed = asked(1, 1, 2, Operation::RemoveReplica(ReplicaId(2)));
+    let added = asked(1, 1, 1, add(3));
+    let removed = asked(1, 1, 2, remove(2));
     bench.receive(0, append(1, mark(0, 0), &[added, opened(1), removed], 2));
     assert_eq!(JOINTLY.outgoing(&bench.replica().durable), ReplicaSet::first(4));
 }
@@ -111,7 +108,7 @@ fn the_outgoing_members_of_a_second_change_are_the_result_of_the_first() {
 fn the_first_entry_of_a_new_leader_does_not_prove_that_a_change_is_committed() {
     let policy = SingleLeader { changing: Changing::JointlyOnceCommitted, ..JOINTLY };
     let mut bench = Bench::start(policy, 1);
-    let added = asked(1, 1, 1, Operation::AddReplica(ReplicaId(3)));
+    let added = asked(1, 1, 1, add(3));
     bench.receive(2, append(2, mark(0, 0), &[added, opened(2)], 0));
     assert_eq!(policy.voters(bench.replica()), JOINTLY.members);
 }

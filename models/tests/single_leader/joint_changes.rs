@@ -1,7 +1,7 @@
 //! These tests cover joint changes during which the leader is replaced.
 
 use super::bench::Inspect;
-use super::messages::{at, write};
+use super::messages::{add, at, remove, write};
 use holdfast_contract::bench::Network;
 use holdfast_contract::vocabulary::{Operation, Outcome, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{Changing, Safeguard, Safeguards, SingleLeader, Timer};
@@ -58,8 +58,8 @@ impl Cluster {
 /// the change is over.
 fn replaced(safeguards: Safeguards) -> Cluster {
     let mut cluster = Cluster::new(safeguards);
-    cluster.ask(0, Operation::AddReplica(ReplicaId(3)));
-    cluster.ask(0, Operation::RemoveReplica(ReplicaId(0)));
+    cluster.ask(0, add(3));
+    cluster.ask(0, remove(0));
     cluster.deliver_all(&[(0, 1), (0, 2), (1, 0), (2, 0), (0, 3), (3, 0), (0, 3)]);
     assert_eq!(cluster.log(3), 3, "the change has ended");
     cluster.network.in_flight.retain(|(from, ..)| *from != 0);
@@ -77,8 +77,8 @@ fn a_joint_change_of_an_earlier_leader_ends_before_the_next() {
     ] {
         let mut cluster = replaced(safeguards);
         cluster.elect(1, &[2]);
-        cluster.ask(1, Operation::AddReplica(ReplicaId(0)));
-        cluster.ask(1, Operation::RemoveReplica(ReplicaId(3)));
+        cluster.ask(1, add(0));
+        cluster.ask(1, remove(3));
         assert_eq!(cluster.refused, if is_safe { 2 } else { 0 });
         cluster.elect(3, &[2]);
         cluster.ask(3, write(1));

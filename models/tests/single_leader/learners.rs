@@ -1,6 +1,6 @@
 //! These tests cover learners, which are replicas that copy the log before they become members.
 
-use super::bench::{Bench, Effects, Inspect, Roles};
+use super::bench::{Bench, Effects, Inspect, Roles, half_heard};
 use super::messages::{append, appended, at, done, mark, refused, to};
 use holdfast_contract::vocabulary::{Operation, Refusal, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{AckRule, Eviction, Joining, SingleLeader, Timer};
@@ -15,8 +15,7 @@ const ADD: Operation = Operation::AddReplica(ReplicaId(2));
 
 /// A leader whose first write is committed, and that was asked to add replica 2.
 fn teaching() -> Bench {
-    let mut bench = Bench::leader(LEARNING, 1);
-    bench.receive(1, appended(1, 1));
+    let mut bench = half_heard(LEARNING);
     let effects = bench.ask(1, 2, ADD);
     let expected = Effects {
         send: vec![to(2, append(1, mark(1, 1), &[], 1))],

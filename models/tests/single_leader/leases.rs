@@ -1,7 +1,7 @@
 //! These tests cover leases: how long the leader relies on a lease, and how long the followers
 //! refuse to vote.
 
-use super::bench::{Bench, Effects, Inspect, Roles};
+use super::bench::{Bench, Effects, Inspect, Roles, half_heard};
 use super::messages::{
     appended, confirm, confirmed, found, mark, read, refused, request_vote, to, vote,
 };
@@ -78,8 +78,7 @@ fn a_lease_lasts_as_long_as_the_latest_confirmations_of_a_majority() {
 /// Clock reading 0 is a reading like any other.
 #[test]
 fn a_follower_that_has_not_confirmed_has_promised_nothing() {
-    let mut bench = Bench::leader(lease(3), 1);
-    bench.receive(1, appended(1, 1));
+    let mut bench = half_heard(lease(3));
     assert_eq!(bench.ask(2, 1, read()).reply.len(), 0);
     assert_eq!(bench.receive(1, confirmed(1, 1, 0)).reply.len(), 1);
 }

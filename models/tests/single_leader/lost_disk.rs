@@ -43,8 +43,7 @@ fn a_candidate_that_learns_of_its_loss_does_not_promote_itself() {
         let mut bench = Bench::start(policy, 1);
         bench.fire(Timer::Suspect);
         if is_reminded {
-            let (epoch, position) = (Epoch(1), at(1));
-            bench.receive(0, Message::Remind { epoch, position, incarnation: 0 });
+            bench.receive(0, reminder(1, 0));
         }
         bench.fire(Timer::Decide);
         assert_eq!(matches!(bench.replica().role, Role::Leader(_)), !is_reminded);
@@ -158,8 +157,7 @@ fn a_leader_reminds_a_follower_of_its_incarnation_after_any_outdated_answer() {
 #[test]
 fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
     let doubt = |policy, reminder| {
-        let disk = Remembered::Replica(remembered(&policy, &[1, 1]));
-        let mut bench = Bench::boot(policy, 1, Some(disk), 0).0;
+        let mut bench = Bench::follower(policy, &[1, 1]);
         let kept = bench.receive(0, reminder).persist;
         assert_eq!(
             kept,
@@ -183,8 +181,7 @@ fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
 #[test]
 fn a_reminded_replica_of_two_only_raises_its_incarnation() {
     let policy = SingleLeader { replicas: 2, members: ReplicaSet::first(2), ..IN_DOUBT };
-    let disk = Remembered::Replica(remembered(&policy, &[1, 1]));
-    let mut bench = Bench::boot(policy, 1, Some(disk), 0).0;
+    let mut bench = Bench::follower(policy, &[1, 1]);
     assert_eq!(bench.receive(0, reminder(3, 0)).persist, bench.synced());
     assert_eq!((bench.replica().doubt, bench.replica().durable.incarnation), (None, 1));
 }
@@ -245,8 +242,7 @@ fn replicas_are_in_doubt_only_where_the_others_can_choose_a_leader() {
         SingleLeader { witnesses: ReplicaSet::of(&[2]), ..IN_DOUBT },
     ];
     for policy in unable {
-        let disk = Remembered::Replica(remembered(&policy, &[]));
-        let bench = Bench::boot(policy, 1, policy.doubting(&disk, true, NONCE), 0).0;
+        let bench = forgetful(policy);
         let replica = bench.replica();
         assert_eq!((replica.doubt, replica.durable.incarnation), (None, NONCE), "{policy:?}");
     }

@@ -1,23 +1,14 @@
 //! These tests cover adding and removing members.
 
-use super::bench::{Bench, Effects, Inspect, Roles, log, remembered};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, remembered};
 use super::messages::{
-    answer, append, appended, asked, at, confirmed, done, found, mark, read, refused, request_vote,
-    to, vote, write,
+    add, answer, append, appended, asked, at, confirmed, done, found, mark, read, refused, remove,
+    request_vote, to, vote, write,
 };
-use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{AckRule, Durable, Eviction, Remembered, Role, SingleLeader, Timer};
 
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
 const TWO_OF_THREE: SingleLeader = SingleLeader { members: ReplicaSet::first(2), ..MAJORITY };
-
-const fn add(replica: u8) -> Operation {
-    Operation::AddReplica(ReplicaId(replica))
-}
-
-const fn remove(replica: u8) -> Operation {
-    Operation::RemoveReplica(ReplicaId(replica))
-}
 
 /// Ongaro, *Consensus*, 2014, §4.1: two changes at once could make two majorities that do not meet.
 #[test]
@@ -182,8 +173,7 @@ fn a_leader_that_has_left_does_not_refer_clients_to_itself() {
 #[test]
 fn a_replica_that_does_not_exist_is_not_removed() {
     for replica in [3, u8::MAX] {
-        let reply =
-            Bench::start(MAJORITY, 0).ask(1, 1, Operation::RemoveReplica(ReplicaId(replica))).reply;
+        let reply = Bench::start(MAJORITY, 0).ask(1, 1, remove(replica)).reply;
         assert_eq!(reply, [refused(1, Refusal::ChangeImpossible)]);
     }
 }

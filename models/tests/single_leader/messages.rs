@@ -113,3 +113,11 @@ pub(super) fn answer(
     let (request, token) = (RequestId(request), Token(LogPosition(position)));
     (ClientId(client), Reply { request, outcome, token, context: None })
 }
+
+pub(super) const fn add(replica: u8) -> Operation {
+    Operation::AddReplica(ReplicaId(replica))
+}
+
+pub(super) const fn remove(replica: u8) -> Operation {
+    Operation::RemoveReplica(ReplicaId(replica))
+}

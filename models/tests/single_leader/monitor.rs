@@ -1,19 +1,11 @@
 //! These tests cover the second monitor, which appoints leaders from its own copy of the registry.
 
-use super::bench::Bench;
+use super::bench::{Bench, IN_SYNC};
 use super::messages::{read, refused};
 use holdfast_contract::vocabulary::{Epoch, Refusal, ReplicaId, ReplicaSet};
-use holdfast_single_leader::{
-    AckRule, Election, Eviction, Message, Monitors, Participant, Registry, SingleLeader, Timer,
-};
+use holdfast_single_leader::{Message, Monitors, Participant, Registry, SingleLeader, Timer};
 
-const TWO: SingleLeader = SingleLeader {
-    ack: AckRule::InSync { at_least: 1 },
-    election: Election::Appointed { unclean: false },
-    eviction: Eviction::Registered,
-    monitors: Monitors::Two,
-    ..SingleLeader::majority(3)
-};
+const TWO: SingleLeader = SingleLeader { monitors: Monitors::Two, ..IN_SYNC };
 
 const CONTROLLER: u8 = 3;
 const MONITOR: u8 = 4;

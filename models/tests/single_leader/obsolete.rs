@@ -1,7 +1,7 @@
 //! These tests cover obsolete messages, which can never again affect their receiver, and of
 //! messages that only look obsolete.
 
-use super::bench::{Bench, Inspect, Roles};
+use super::bench::{Bench, Inspect, MAJORITY, Roles, candidate, half_heard};
 use super::messages::{
     append, appended, appended_after, at, confirm, confirmed, mark, not_appended, opened, propose,
     request_vote, vote, written,
@@ -12,8 +12,6 @@ use holdfast_single_leader::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Message, Persistence, Registry, Rejoin,
     SingleLeader, Timer, Truncation,
 };
-
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
 
 fn is_obsolete(bench: &Bench, from: u8, message: &Message) -> bool {
     bench.protocol.is_obsolete(message, ReplicaId(from), &bench.replica)
@@ -55,12 +53,6 @@ fn messages(epoch: u64) -> [Message; 8] {
     ]
 }
 
-fn candidate() -> Bench {
-    let mut bench = Bench::follower(MAJORITY, &[2]);
-    bench.fire(Timer::Suspect);
-    bench
-}
-
 #[test]
 fn a_witness_ignores_every_message_of_an_older_epoch() {
     for election in [Election::Majority, Election::PreVote] {
@@ -77,7 +69,7 @@ fn a_witness_ignores_every_message_of_an_older_epoch() {
 fn messages_of_an_older_epoch_are_obsolete_to_every_replica() {
     for message in messages(1) {
         assert!(ignores(&mut Bench::follower(MAJORITY, &[2]), 0, message.clone()));
-        assert!(ignores(&mut candidate(), 0, message.clone()));
+        assert!(ignores(&mut candidate(MAJORITY, &[2]), 0, message.clone()));
         assert!(ignores(&mut Bench::elected(MAJORITY, &[1]), 0, message.clone()));
     }
 }
@@ -86,7 +78,7 @@ fn messages_of_an_older_epoch_are_obsolete_to_every_replica() {
 fn messages_of_a_newer_epoch_are_not_obsolete() {
     for message in messages(4) {
         assert!(!is_obsolete(&Bench::follower(MAJORITY, &[2]), 0, &message));
-        assert!(!is_obsolete(&candidate(), 0, &message));
+        assert!(!is_obsolete(&candidate(MAJORITY, &[2]), 0, &message));
         assert!(!is_obsolete(&Bench::elected(MAJORITY, &[1]), 0, &message));
     }
 }
@@ -111,7 +103,7 @@ fn answers_of_followers_are_obsolete_to_a_deposed_leader() {
 /// A leader whose disk was restored may be a candidate in the same epoch again.
 #[test]
 fn answers_of_followers_are_not_obsolete_to_a_candidate() {
-    assert!(!is_obsolete(&candidate(), 0, &appended(3, 1)));
+    assert!(!is_obsolete(&candidate(MAJORITY, &[2]), 0, &appended(3, 1)));
 }
 
 /// Where elections need no votes, a restarted leader leads its epoch again, and hears its
@@ -182,7 +174,7 @@ fn a_repeated_confirmation_is_not_obsolete_where_it_keeps_the_leader_in_office()
 
 #[test]
 fn a_vote_is_obsolete_once_it_is_counted_or_the_election_is_over() {
-    let mut bench = candidate();
+    let mut bench = candidate(MAJORITY, &[2]);
     assert!(!is_obsolete(&bench, 0, &vote(3, true)));
     assert!(!is_obsolete(&bench, 0, &vote(3, false)));
     assert!(ignores(&mut bench, 1, vote(3, true)));
@@ -197,7 +189,10 @@ fn a_vote_request_is_obsolete_once_another_candidate_has_the_vote() {
     bench.receive(2, request_vote(2, mark(0, 0)));
     assert!(ignores(&mut bench, 0, request_vote(2, mark(0, 0))));
     assert!(!is_obsolete(&bench, 2, &request_vote(2, mark(0, 0))));
-    assert!(!is_obsolete(&candidate(), 0, &request_vote(3, mark(9, 9))), "the rival may win");
+    assert!(
+        !is_obsolete(&candidate(MAJORITY, &[2]), 0, &request_vote(3, mark(9, 9))),
+        "the rival may win"
+    );
 }
 
 #[test]
@@ -250,8 +245,7 @@ fn an_acknowledgement_after_a_restart_is_not_obsolete() {
 #[test]
 fn an_acknowledgement_of_an_evicted_follower_is_not_obsolete() {
     let policy = SingleLeader { ack: AckRule::All, eviction: Eviction::Local, ..MAJORITY };
-    let mut bench = Bench::leader(policy, 1);
-    bench.receive(1, appended(1, 1));
+    let mut bench = half_heard(policy);
     bench.fire(Timer::Evict(ReplicaId(1)));
     assert!(!is_obsolete(&bench, 1, &appended(1, 1)));
 }
@@ -284,8 +278,7 @@ fn a_reminder_is_obsolete_only_where_a_log_keeps_what_it_has_acknowledged() {
 #[test]
 fn a_repeated_answer_is_not_obsolete_where_it_may_later_cause_a_reminder() {
     for (rejoin, is_ignored) in [(Rejoin::Trusted, true), (Rejoin::InDoubt, false)] {
-        let mut bench = Bench::leader(SingleLeader { rejoin, ..MAJORITY }, 1);
-        bench.receive(1, appended(1, 1));
+        let bench = half_heard(SingleLeader { rejoin, ..MAJORITY });
         assert_eq!(is_obsolete(&bench, 1, &appended(1, 1)), is_ignored, "{rejoin:?}");
     }
 }

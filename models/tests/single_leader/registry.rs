@@ -3,14 +3,10 @@
 use super::bench::{Bench, Effects, Inspect};
 use super::messages::{propose, to};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
-use holdfast_single_leader::{AckRule, Election, Eviction, Message, Registry, SingleLeader, Timer};
+use holdfast_single_leader::{AckRule, Election, Message, Registry, SingleLeader, Timer};
 
-const IN_SYNC: SingleLeader = SingleLeader {
-    ack: AckRule::InSync { at_least: 2 },
-    election: Election::Appointed { unclean: false },
-    eviction: Eviction::Registered,
-    ..SingleLeader::majority(3)
-};
+const IN_SYNC: SingleLeader =
+    SingleLeader { ack: AckRule::InSync { at_least: 2 }, ..super::bench::IN_SYNC };
 
 const UNCLEAN: SingleLeader =
     SingleLeader { election: Election::Appointed { unclean: true }, ..IN_SYNC };

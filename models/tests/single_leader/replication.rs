@@ -1,11 +1,9 @@
 //! These tests cover log replication at the leader: which entries it sends, when it resends them,
 //! and when it goes back to an earlier position.
 
-use super::bench::{Bench, Effects, Roles};
+use super::bench::{Bench, Effects, MAJORITY, Roles};
 use super::messages::{append, appended, mark, not_appended, to, written};
-use holdfast_single_leader::{Message, SingleLeader};
-
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
+use holdfast_single_leader::Message;
 
 #[test]
 fn a_leader_resumes_no_earlier_than_the_followers_acknowledged_position() {

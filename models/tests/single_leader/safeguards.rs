@@ -1,14 +1,12 @@
 //! Switches off each safeguard and tests what goes wrong. This confirms that each switch disables
 //! the mechanism that its name describes.
 
-use super::bench::{Bench, Effects, Inspect, Roles, log, remembered};
-use super::messages::{append, appended, asked, at, confirmed, mark, read, vote, written};
-use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Timestamp};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, remembered};
+use super::messages::{append, appended, asked, at, confirmed, mark, read, remove, vote, written};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
 use holdfast_single_leader::{
     AckRule, Durable, Eviction, ReadRule, Remembered, Safeguard, Safeguards, SingleLeader, Timer,
 };
-
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
 
 const fn without(safeguard: Safeguard, policy: SingleLeader) -> SingleLeader {
     SingleLeader { safeguards: policy.safeguards.without(safeguard), ..policy }
@@ -35,12 +33,12 @@ fn without_epoch_checks_only_followers_obey() {
 fn without_the_own_commit_rule_there_is_still_one_change_at_a_time() {
     let policy = without(Safeguard::ChangesAfterOwnCommit, MAJORITY);
     let mut entries = log(&[1]);
-    entries.append(asked(1, 3, 1, Operation::RemoveReplica(ReplicaId(2))));
+    entries.append(asked(1, 3, 1, remove(2)));
     let durable = Durable { log: entries, ..remembered(&policy, &[1]) };
     let mut bench = Bench::boot(policy, 1, Some(Remembered::Replica(durable)), 0).0;
     bench.fire(Timer::Suspect);
     bench.receive(0, vote(2, true));
-    bench.ask(2, 1, Operation::RemoveReplica(ReplicaId(0)));
+    bench.ask(2, 1, remove(0));
     assert_eq!(bench.replica().members, ReplicaSet::of(&[0, 1]));
 }
 

@@ -1,6 +1,6 @@
 //! Tests how a replica starts, both for the first time and after a crash.
 
-use super::bench::{Bench, Effects, Inspect, Roles, log, remembered};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, remembered};
 use super::messages::{append, at, mark, opened, request_vote, to, written};
 use holdfast_contract::protocol::{Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, Timestamp};
@@ -9,7 +9,6 @@ use holdfast_single_leader::{
     SingleLeader, Timer, Truncation,
 };
 
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
 const APPOINTED: SingleLeader =
     SingleLeader { election: Election::Appointed { unclean: false }, ..MAJORITY };
 
@@ -101,12 +100,10 @@ fn a_replica_that_does_not_persist_its_log_registers_as_unclean() {
 #[test]
 fn restarts_are_counted_durably_where_they_may_lose_acknowledged_entries() {
     for incarnation in 1..3 {
-        let disk = Durable {
-            incarnation: incarnation - 1,
-            ..remembered(&persisting(Persistence::Lazy), &[1])
-        };
+        let policy = persisting(Persistence::Lazy);
+        let disk = Durable { incarnation: incarnation - 1, ..remembered(&policy, &[1]) };
         let disk = Some(Remembered::Replica(disk));
-        let (bench, effects) = Bench::boot(persisting(Persistence::Lazy), 1, disk, 0);
+        let (bench, effects) = Bench::boot(policy, 1, disk, 0);
         assert_eq!(bench.replica().durable.incarnation, incarnation);
         assert_eq!(effects.persist, bench.synced());
     }

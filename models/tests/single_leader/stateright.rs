@@ -1,18 +1,14 @@
 //! Tests that the model can be checked through Stateright's usual API, and passes or fails as a
 //! Stateright user expects.
 
-use holdfast_cluster::{Cluster, Scenario, Verdict};
+use holdfast_cluster::{Cluster, Verdict};
 use stateright::{Checker, HasDiscoveries, Model};
 
+use super::exploration::scenarios;
 use holdfast_single_leader::SingleLeader;
-use holdfast_single_leader::scenarios::SECTIONS;
 
 /// Stateright keeps whole states, so that larger scenarios would take minutes.
 const SMALL: usize = 300;
-
-fn scenarios() -> impl Iterator<Item = &'static Scenario<SingleLeader>> {
-    SECTIONS.iter().flat_map(|section| section.scenarios)
-}
 
 /// Stateright's own limit would not do, because it takes effect only after 1,500 states.
 fn is_small(cluster: &Cluster<SingleLeader>) -> bool {

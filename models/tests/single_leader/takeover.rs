@@ -1,11 +1,10 @@
 //! Tests how a replica becomes leader, including the kinds of election that need no majority.
 
-use super::bench::{Bench, Effects, Inspect, Roles};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles};
 use super::messages::{append, done, mark, opened, request_vote, to, vote, written};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_single_leader::{AckRule, Election, Role, SingleLeader, Timer};
 
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
 const ANYONE: SingleLeader = SingleLeader { election: Election::Anyone, ..MAJORITY };
 const FENCED: SingleLeader = SingleLeader { election: Election::Fenced, ..MAJORITY };
 const BEST: SingleLeader = SingleLeader { election: Election::BestReachable, ..MAJORITY };

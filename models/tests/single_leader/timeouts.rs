@@ -1,6 +1,6 @@
 //! Tests what a leader does when acknowledgements do not arrive in time.
 
-use super::bench::{Bench, Effects, Inspect, Roles};
+use super::bench::{Bench, Effects, Inspect, Roles, half_heard};
 use super::messages::{answer, appended, done};
 use holdfast_contract::vocabulary::Outcome;
 use holdfast_single_leader::{AckRule, AckTimeout, SingleLeader, Timer};
@@ -27,8 +27,7 @@ fn the_acknowledgement_timeout_starts_with_the_first_waiting_update() {
 #[test]
 fn a_timeout_after_the_acknowledgements_is_ignored() {
     for ack_timeout in GIVING_UP {
-        let mut bench = Bench::leader(waiting(ack_timeout), 1);
-        bench.receive(1, appended(1, 1));
+        let mut bench = half_heard(waiting(ack_timeout));
         assert_eq!(bench.fire(Timer::AckTimeout), Effects::none());
         assert!(!bench.leading().degraded);
     }

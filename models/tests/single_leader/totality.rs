@@ -5,7 +5,7 @@ use super::generate::laws;
 use holdfast_laws::{Event, Life, happen};
 use proptest::prelude::*;
 
-use super::bench::{Bench, Roles};
+use super::bench::{Bench, candidate};
 use super::messages::{append, mark, vote};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
@@ -80,8 +80,7 @@ fn appoints(event: &Event<SingleLeader>) -> bool {
 
 #[test]
 fn the_vote_of_a_replica_that_no_set_can_hold_is_survived() {
-    let mut bench = Bench::follower(SingleLeader::majority(3), &[1]);
-    bench.fire(Timer::Suspect);
+    let mut bench = candidate(SingleLeader::majority(3), &[1]);
     bench.receive(ReplicaSet::CAPACITY, vote(2, true));
 }
 

@@ -1,22 +1,15 @@
 //! Tests what a follower does with entries that the leader does not have.
 
-use super::bench::{Bench, Effects, Inspect, compacted, remembered};
+use super::bench::{Bench, Effects, Inspect, compacted_follower, says};
 use super::messages::{
-    append, appended, asked, found, mark, not_appended, opened, read, to, written,
+    add, append, appended, asked, found, mark, not_appended, opened, read, written,
 };
 use holdfast_contract::protocol::SyncPolicy;
-use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
-use holdfast_single_leader::{
-    AckMeans, Durable, Message, ReadRule, Remembered, SingleLeader, Timer, Truncation, Visibility,
-};
+use holdfast_contract::vocabulary::ReplicaSet;
+use holdfast_single_leader::{AckMeans, ReadRule, SingleLeader, Truncation, Visibility};
 
 const fn truncating(truncation: Truncation) -> SingleLeader {
     SingleLeader { truncation, ..SingleLeader::majority(3) }
-}
-
-/// Effects of a follower that sends this message to the leader and changes nothing.
-fn says(message: Message) -> Effects {
-    Effects { send: vec![to(0, message)], arm: vec![Timer::Suspect], ..Effects::none() }
 }
 
 /// Raft, §5.3: the follower drops what conflicts with the leader's entries, and all that follows.
@@ -51,7 +44,7 @@ fn readers_no_longer_see_truncated_entries() {
 fn members_follow_the_truncated_log() {
     let policy = SingleLeader { replicas: 4, ..truncating(Truncation::EpochAndPosition) };
     let mut bench = Bench::start(policy, 1);
-    let grows = asked(1, 1, 1, Operation::AddReplica(ReplicaId(3)));
+    let grows = asked(1, 1, 1, add(3));
     bench.receive(0, append(1, mark(0, 0), &[grows], 0));
     assert_eq!(bench.replica().members, ReplicaSet::first(4));
     bench.receive(0, append(2, mark(0, 0), &[opened(2)], 0));
@@ -61,9 +54,7 @@ fn members_follow_the_truncated_log() {
 #[test]
 fn a_mismatch_before_the_base_resumes_at_the_base() {
     let policy = truncating(Truncation::EpochAndPosition);
-    let (snapshot, log) = compacted(&policy, &[1, 2, 2, 2], 2);
-    let durable = Durable { snapshot, log, ..remembered(&policy, &[3]) };
-    let mut bench = Bench::boot(policy, 1, Some(Remembered::Replica(durable)), 0).0;
+    let mut bench = compacted_follower(policy, 3, &[1, 2, 2, 2], 2);
     let effects = bench.receive(0, append(3, mark(1, 4), &[], 0));
     assert_eq!(effects, says(not_appended(3, Some(2))));
 }

@@ -1,14 +1,13 @@
 //! Tests how the leader handles updates: appending them, replying, recognising retries, and
 //! refusing them.
 
-use super::bench::{Bench, Effects, Inspect, Roles};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles};
 use super::messages::{
     answer, append, appended, at, done, mark, refused, request_vote, to, value, write, written,
 };
 use holdfast_contract::vocabulary::{ClientId, Edit, Key, Operation, Outcome, Refusal, RequestId};
 use holdfast_single_leader::{AckRule, PendingUpdate, Role, SingleLeader};
 
-const MAJORITY: SingleLeader = SingleLeader::majority(3);
 const ASYNCHRONOUS: SingleLeader = SingleLeader { ack: AckRule::Asynchronous, ..MAJORITY };
 
 fn add(amount: i64) -> Operation {

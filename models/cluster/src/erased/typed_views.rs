@@ -93,7 +93,6 @@ impl Handled<'_, Erased> {
     }
 }
 
-/// The input with the types of `P`.
 /// The same input with the types of `P`, which the cluster has erased.
 #[must_use]
 pub fn typed_input<P: Protocol>(input: &Input<Erased>) -> Input<P> {

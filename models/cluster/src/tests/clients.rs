@@ -1,14 +1,8 @@
 //! Tests of how clients time out, retry requests and notify each other.
 
 use super::*;
-use holdfast_contract::vocabulary::{Key, Value};
+use holdfast_contract::vocabulary::{Key, Operation, Value};
 use holdfast_reference::consistency::OperationId;
-
-const DONE: Habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
-
-fn with_network(network: NetworkKind, faults: FaultBudget) -> Environment {
-    Environment { network, faults, ..Environment::CALM }
-}
 
 fn first(state: &State<Counter>) -> Option<&consistency::Record> {
     state.history.get(OperationId { session: 0, index: 0 })
@@ -16,8 +10,7 @@ fn first(state: &State<Counter>) -> Option<&consistency::Record> {
 
 #[test]
 fn a_client_that_gives_up_leaves_its_operation_open_and_goes_on() {
-    let faults = FaultBudget { give_ups: 1, ..FaultBudget::NONE };
-    let mut cluster = counter(DONE, with_network(NetworkKind::Datagram, faults));
+    let mut cluster = counter(DONE, Environment::CALM.with_give_ups(1));
     cluster.clients = &[Client { session: Session::Plain, script: &[WRITE, WRITE] }];
     let both_asked_first_open = |state: &&State<Counter>| {
         state.history.sessions()[0].len() == 2 && first(state).is_some_and(|r| r.returned.is_none())
@@ -29,8 +22,7 @@ fn a_client_that_gives_up_leaves_its_operation_open_and_goes_on() {
 
 #[test]
 fn a_late_reply_to_a_request_given_up_is_not_heard() {
-    let faults = FaultBudget { give_ups: 1, ..FaultBudget::NONE };
-    let cluster = counter(DONE, with_network(NetworkKind::Datagram, faults));
+    let cluster = counter(DONE, Environment::CALM.with_give_ups(1));
     for state in all(&cluster) {
         if state.budget.give_ups == 0 {
             assert!(first(&state).is_some_and(|record| record.returned.is_none()));
@@ -42,7 +34,7 @@ fn a_late_reply_to_a_request_given_up_is_not_heard() {
 #[test]
 fn a_refusal_is_definite_only_where_the_request_cannot_arrive_again() {
     let is_refused = |network| {
-        let cluster = counter(Habit::Refuse, with_network(network, FaultBudget::NONE));
+        let cluster = counter(Habit::Refuse, Environment { network, ..Environment::CALM });
         let finished = |state: &State<Counter>| state.clients[0].next == 1;
         let states = all(&cluster);
         let heard: Vec<_> = states.iter().filter(|state| finished(state)).collect();
@@ -56,8 +48,7 @@ fn a_refusal_is_definite_only_where_the_request_cannot_arrive_again() {
 
 #[test]
 fn a_request_sent_again_keeps_its_id_and_arrives_twice() {
-    let faults = FaultBudget { retries: 1, ..FaultBudget::NONE };
-    let cluster = counter(DONE, with_network(NetworkKind::AtMostOnce, faults));
+    let cluster = counter(DONE, Environment::CALM.arriving_once().with_retries(1));
     let handled_twice = all(&cluster).into_iter().find(|state| {
         state.places[0].process.as_ref().is_some_and(|process| *process.replica == 2)
     });
@@ -91,7 +82,7 @@ fn write_twice(heard: Heard<'_>) -> Option<Operation> {
 
 #[test]
 fn a_client_sends_what_follows_from_its_answers_until_nothing_does() {
-    let mut cluster = counter(DONE, with_network(NetworkKind::AtMostOnce, FaultBudget::NONE));
+    let mut cluster = counter(DONE, Environment::CALM.arriving_once());
     cluster.clients =
         &[Client { session: Session::Plain, script: &[crate::then!(write_twice, 0)] }];
     let states = all(&cluster);
@@ -110,8 +101,7 @@ fn a_client_that_may_ask_anywhere_asks_everywhere() {
     cluster.environment.spared = holdfast_contract::vocabulary::ReplicaSet::of(&[2]);
     cluster.clients =
         &[Client { session: Session::Plain, script: &[Step::Ask(Ask::Delete("x"), At::Any)] }];
-    let mut actions = Vec::new();
-    cluster.actions(&cluster.initial_state(), &mut actions);
+    let actions = possible(&cluster, &cluster.initial_state());
     let asked: Vec<_> = actions
         .iter()
         .filter_map(|action| match action {
@@ -139,7 +129,7 @@ fn a_client_that_may_ask_anywhere_asks_everywhere() {
 
 #[test]
 fn every_operation_of_a_script_is_the_one_that_is_asked() {
-    assert!(!is_update(&Ask::Read("x").operation()));
+    assert!(!Ask::Read("x").operation().is_update());
     for ask in [
         Ask::Write("x", "1"),
         Ask::Delete("x"),
@@ -148,15 +138,13 @@ fn every_operation_of_a_script_is_the_one_that_is_asked() {
         Ask::AddReplica(1),
         Ask::RemoveReplica(1),
     ] {
-        assert!(is_update(&ask.operation()));
+        assert!(ask.operation().is_update());
     }
 }
 
 #[test]
 fn a_write_ends_counting_at_its_own_key_only() {
-    const WRITE: Step = Step::Ask(Ask::Write("x", "1"), At::Replica(0));
-    let mut cluster = counter(DONE, Environment::CALM);
-    cluster.clients = &[Client { session: Session::Plain, script: &[WRITE] }];
+    let cluster = counter(DONE, Environment::CALM);
     let states = all(&cluster);
     let asked = states.iter().find(|state| first(state).is_some()).expect("the client asks");
     let counts = |key| judging::is_counter(&View::new(&cluster, asked), &Key::from(key));

@@ -1,11 +1,6 @@
 //! Tests of what a crash loses, and of when a crash may happen.
 
 use super::*;
-use holdfast_contract::vocabulary::ReplicaSet;
-
-fn faults(faults: FaultBudget) -> Environment {
-    Environment { faults, ..Environment::CALM }
-}
 
 /// Whether an acknowledged write can be missing from a replica that runs.
 fn can_be_lost(cluster: &Cluster<Counter>) -> bool {
@@ -15,36 +10,34 @@ fn can_be_lost(cluster: &Cluster<Counter>) -> bool {
     })
 }
 
-const CLEAN: FaultBudget = FaultBudget { crashes: 1, ..FaultBudget::NONE };
-const UNCLEAN: FaultBudget = FaultBudget { unclean_crashes: 1, ..FaultBudget::NONE };
-const AMNESIA: FaultBudget = FaultBudget { amnesias: 1, ..FaultBudget::NONE };
+const CLEAN: Environment = Environment::CALM.with_crashes(1);
+const UNCLEAN: Environment = Environment::CALM.with_unclean_crashes(1);
+const AMNESIA: Environment = Environment::CALM.with_amnesias(1);
 
 #[test]
 fn synced_data_survives_any_crash_but_amnesia() {
-    let habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
-    assert!(!can_be_lost(&counter(habit, faults(CLEAN))));
-    assert!(!can_be_lost(&counter(habit, faults(UNCLEAN))));
-    assert!(can_be_lost(&counter(habit, faults(AMNESIA))));
+    assert!(!can_be_lost(&counter(DONE, CLEAN)));
+    assert!(!can_be_lost(&counter(DONE, UNCLEAN)));
+    assert!(can_be_lost(&counter(DONE, AMNESIA)));
 }
 
 #[test]
 fn lazily_written_data_survives_only_a_crash_of_the_process() {
     let habit = Habit::PersistThenAnswer(SyncPolicy::Lazy);
-    assert!(!can_be_lost(&counter(habit, faults(CLEAN))));
-    assert!(can_be_lost(&counter(habit, faults(UNCLEAN))));
+    assert!(!can_be_lost(&counter(habit, CLEAN)));
+    assert!(can_be_lost(&counter(habit, UNCLEAN)));
 }
 
 #[test]
 fn answering_before_persisting_loses_acknowledged_writes() {
-    let repeats = FaultBudget::UNLIMITED;
-    let cluster = counter(Habit::AnswerThenPersist, faults(FaultBudget { repeats, ..CLEAN }));
+    let cluster = counter(Habit::AnswerThenPersist, CLEAN.with_repeats(FaultBudget::UNLIMITED));
     assert!(can_be_lost(&cluster));
 }
 
 #[test]
 fn a_flush_makes_lazy_writes_safe() {
     let habit = Habit::PersistThenAnswer(SyncPolicy::Lazy);
-    let cluster = counter(habit, faults(UNCLEAN));
+    let cluster = counter(habit, UNCLEAN);
     assert!(all(&cluster).iter().any(|state| {
         let process = state.places[0].process.as_ref();
         state.budget.unclean_crashes == 0 && process.is_some_and(|process| *process.replica > 0)
@@ -53,8 +46,7 @@ fn a_flush_makes_lazy_writes_safe() {
 
 #[test]
 fn a_crash_discards_the_state_of_the_process() {
-    let habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
-    let down: Vec<_> = all(&counter(habit, faults(CLEAN)))
+    let down: Vec<_> = all(&counter(DONE, CLEAN))
         .into_iter()
         .filter(|state| state.places[0].process.is_none())
         .collect();
@@ -64,14 +56,8 @@ fn a_crash_discards_the_state_of_the_process() {
 
 /// Three replicas, the first of which sends to the others in one step. No message is lost.
 fn told_in_one_step(crash_points: CrashPoints) -> Vec<State<Counter>> {
-    let habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
-    let environment = Environment {
-        network: NetworkKind::AtMostOnce,
-        crash_points,
-        spared: ReplicaSet::of(&[1, 2]),
-        ..faults(CLEAN)
-    };
-    let mut cluster = counter(habit, environment);
+    let environment = Environment { crash_points, ..CLEAN.arriving_once().sparing(&[1, 2]) };
+    let mut cluster = counter(DONE, environment);
     cluster.protocol.replicas = 3;
     all(&cluster)
 }
@@ -113,8 +99,7 @@ fn a_panic_is_a_final_state_with_its_message() {
     assert!(!panicked.is_empty());
     for state in panicked {
         assert_eq!(state.panicked.as_deref(), Some("two is too many"));
-        let mut actions = Vec::new();
-        cluster.actions(&state, &mut actions);
+        let actions = possible(&cluster, &state);
         assert!(actions.is_empty());
     }
 }
@@ -122,9 +107,7 @@ fn a_panic_is_a_final_state_with_its_message() {
 #[test]
 fn on_connections_messages_in_flight_to_a_crashed_replica_are_lost() {
     let write_waits = |network| {
-        let habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
-        let mut cluster = counter(habit, Environment { network, ..faults(CLEAN) });
-        cluster.clients = &[Client { session: Session::Plain, script: &[WRITE] }];
+        let cluster = counter(DONE, Environment { network, ..CLEAN });
         let crash = Action::Crash { replica: ReplicaId(0), crash: Crash::Clean };
         let asked = all(&cluster).into_iter().find(|state| state.network.iter().next().is_some());
         let down = cluster.next_state(&asked.expect("the client asks"), &crash);

@@ -3,8 +3,6 @@
 
 use super::*;
 
-const DONE: Habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
-
 #[test]
 fn what_grows_with_a_repeated_step_is_named() {
     let cluster = counter(Habit::Endless, Environment::CALM);
@@ -12,8 +10,7 @@ fn what_grows_with_a_repeated_step_is_named() {
     // The client asks, and its request arrives twice.
     for _ in 0..3 {
         let (state, taken) = path.last_mut().expect("there is a first state");
-        let mut actions = Vec::new();
-        cluster.actions(state, &mut actions);
+        let actions = possible(&cluster, state);
         let action = actions.into_iter().find(|action| match action {
             Action::Deliver(envelope) => matches!(envelope.body, Body::Request(_)),
             action => matches!(action, Action::Ask { .. }),

@@ -10,7 +10,7 @@ mod world;
 use crate::reductions::equivalence::explore_from;
 use crate::*;
 use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, SyncPolicy};
-use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, Reply, Timestamp, Token};
+use holdfast_contract::vocabulary::{Outcome, Refusal, Reply, Timestamp};
 
 /// One replica stores a number that requests add one to; the others store the numbers that it
 /// sends.
@@ -96,15 +96,16 @@ impl Protocol for Counter {
                 };
                 let others = (0..self.replicas).map(ReplicaId).filter(|other| *other != me);
                 effects.send.extend(others.map(|other| (other, *count)));
-                let reply =
-                    Reply { request: request.id, outcome, token: Token::default(), context: None };
-                effects.reply.push((from, reply));
+                effects.reply.push((from, Reply::new(request.id, outcome)));
             }
         }
     }
 }
 
 impl Narrate for Counter {}
+
+/// Syncs the count, and then replies.
+const DONE: Habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
 
 /// A write at replica 0.
 pub(super) const WRITE: Step = Step::Ask(Ask::Write("x", "1"), At::Replica(0));
@@ -128,8 +129,4 @@ pub(super) fn all<P: Protocol>(cluster: &Cluster<P>) -> Vec<State<P>> {
 /// Whether the client's write has been acknowledged.
 pub(super) fn acknowledged<P: Protocol>(state: &State<P>) -> bool {
     state.history.acknowledged_updates().next().is_some()
-}
-
-pub(super) fn is_update(operation: &Operation) -> bool {
-    operation.is_update()
 }

@@ -2,8 +2,6 @@
 
 use super::*;
 
-const DONE: Habit = Habit::PersistThenAnswer(SyncPolicy::BeforeRelease);
-
 fn explored(environment: Environment) -> (Cluster<Counter>, Vec<State<Counter>>) {
     let cluster = counter(DONE, environment);
     let states = all(&cluster);
@@ -41,8 +39,7 @@ fn no_fault_follows_the_last_one() {
     let stable: Vec<_> = states.iter().filter(|state| state.stable).collect();
     assert!(stable.iter().any(|state| state.places[0].disk.copied.is_some()));
     for state in stable {
-        let mut actions = Vec::new();
-        cluster.actions(state, &mut actions);
+        let actions = possible(&cluster, state);
         let is_crash = |action: &Action<Counter>| matches!(action, Action::Crash { .. });
         assert!(!actions.iter().any(is_crash), "{actions:?}");
     }
