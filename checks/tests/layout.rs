@@ -124,7 +124,7 @@ fn every_family_has_a_document_and_a_folder() {
         let folder = root().join("models").join(package);
         assert!(folder.is_dir(), "{} has no package", family.name);
         let document = root()
-            .join("spec-docs/protocols")
+            .join("spec-docs/specification")
             .join(folder.file_name().expect("it has a name"))
             .with_extension("md");
         assert!(document.is_file(), "{} has no document", family.name);

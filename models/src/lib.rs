@@ -29,7 +29,7 @@ pub use {holdfast_cluster as cluster, holdfast_cluster::consistency, holdfast_co
 
 /// Multi-leader replication: several replicas accept updates and exchange them. The protocols
 /// differ in how they order or merge concurrent updates. Document:
-/// `spec-docs/protocols/convergent.md`.
+/// `spec-docs/specification/convergent.md`.
 pub mod multi_leader {
     pub use holdfast_certification as certification;
     pub use holdfast_convergent as convergent;

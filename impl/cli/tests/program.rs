@@ -147,13 +147,10 @@ fn a_cluster_file_gets_the_same_answer_as_what_check_config_prints_of_it() {
 /// The commands in the help texts and the manual, without what follows them on their line.
 fn mentioned_commands() -> Vec<String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let pages =
-        ["", "guide", "protocols", "specification", "nodes", "tools", "internals", "reference"]
-            .into_iter()
-            .flat_map(|folder| {
-                fs::read_dir(root.join("spec-docs").join(folder)).expect("the manual")
-            })
-            .map(|it| it.expect("a page").path());
+    let pages = ["", "guide", "specification", "nodes", "tools", "internals", "reference"]
+        .into_iter()
+        .flat_map(|folder| fs::read_dir(root.join("spec-docs").join(folder)).expect("the manual"))
+        .map(|it| it.expect("a page").path());
     let pages =
         pages.chain([root.join("README.md")]).filter_map(|page| fs::read_to_string(page).ok());
     let helps = [&["--help"][..], &["check", "--help"], &["node", "--help"], &["kv", "--help"]];

@@ -5,7 +5,7 @@
 //! replicas of the key and waits for w of them, or it sends a read to all of them and waits for r.
 //! The guarantees depend on how versions are chosen, what a read writes back, whether hints count
 //! toward quorums, and when tombstones are dropped. The guide is
-//! `spec-docs/protocols/leaderless.md`.
+//! `spec-docs/specification/leaderless.md`.
 //!
 //! The following tour assumes the default settings of three nodes: n = 3 and w = r = 2. With these,
 //! the protocol is the atomic register of Attiya, Bar-Noy and Dolev (1995). The files are in

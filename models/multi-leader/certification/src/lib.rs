@@ -8,7 +8,7 @@
 //! its snapshot. With a stricter setting, it also aborts if it has read such a key (Kemme & Alonso
 //! 2000; Pedone, Guerraoui & Schiper 2003). No transaction ever waits for a lock. Instead,
 //! conflicts are detected after execution, and the transaction that comes later in the log aborts.
-//! The guide for users is `spec-docs/protocols/certification.md`.
+//! The guide for users is `spec-docs/specification/certification.md`.
 //!
 //! Every replica contains a replica of [`holdfast_single_leader`], which replicates the log. The
 //! log's ordering, failover and durability are checked in that package. The conflict check itself

@@ -6,7 +6,7 @@
 //! arrival, timestamps, replica ids, causal context or the data type. With some rules the replicas
 //! converge and keep every acknowledged update, and with others they do not (Shapiro et al. 2011,
 //! *Conflict-free replicated data types*). The guide for users is
-//! `spec-docs/protocols/convergent.md`.
+//! `spec-docs/specification/convergent.md`.
 //!
 //! The following tour assumes the default settings of nodes, under which replicas exchange single
 //! updates and apply them in causal order. File names are relative to `machine/`.

@@ -9,7 +9,7 @@
 //! With snapshot reads, each region keeps several versions of a key. It can then serve a consistent
 //! snapshot of the recent past even while it lacks the latest updates (Bernstein & Goodman 1983,
 //! multiversion concurrency control; Du et al. 2014, *GentleRain*). The guide for users is
-//! `spec-docs/protocols/home-region.md`.
+//! `spec-docs/specification/home-region.md`.
 //!
 //! The following tour assumes the default settings of nodes. File names are relative to `machine/`.
 //!

@@ -7,7 +7,7 @@
 //! locking; Gray 1978, two-phase commit). Conflicts are therefore detected before any value
 //! changes. The price is that every update waits for all replicas, and that a prepared key is
 //! blocked while its coordinator is down. The guide for users is
-//! `spec-docs/protocols/locking.md`.
+//! `spec-docs/specification/locking.md`.
 //!
 //! The following tour of the code assumes the default settings of nodes: conflicts are resolved by
 //! wait-die, and locks do not expire. File names are relative to `machine/`.

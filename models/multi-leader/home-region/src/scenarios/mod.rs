@@ -1,4 +1,4 @@
-//! The model-checking scenarios that `check` runs, and that `spec-docs/protocols/home-region.md`
+//! The model-checking scenarios that `check` runs, and that `spec-docs/specification/home-region.md`
 //! cites. Each scenario has a configuration, a set of faults, and the expected verdict for each of
 //! its properties.
 //!

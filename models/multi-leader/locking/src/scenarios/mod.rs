@@ -1,5 +1,5 @@
 //! The scenarios that the model checker `check` explores for this protocol, and that
-//! `spec-docs/protocols/locking.md` cites. Each scenario has a configuration, the faults that
+//! `spec-docs/specification/locking.md` cites. Each scenario has a configuration, the faults that
 //! may happen, and the expected verdict for each of its properties.
 //!
 //! A scenario asks one question. It changes only the settings that the question is about, and uses
