@@ -11,7 +11,7 @@ use holdfast_models::cluster::{
 use holdfast_models::protocol::Purpose;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
-use super::tiny::{Event, Tiny, Turn};
+use super::tiny::{Event, StepContext, Tiny};
 use crate::support::supervised::{cluster_of, erased, searched, supervised};
 
 const ONE_WRITE: &[Client] = &[client(&[write("x", "1", 0)])];
@@ -20,7 +20,7 @@ const EMPTY: Property<Tiny> =
     Property::invariant("empty", "", |view| view.running().all(|(_, log)| log.is_empty()));
 
 fn cluster(
-    handler: fn(&mut Turn<'_>, Event),
+    handler: fn(&mut StepContext<'_>, Event),
     environment: Environment,
     properties: &[Property<Tiny>],
 ) -> Cluster<Tiny> {
@@ -55,17 +55,17 @@ fn assert_violates(cluster: &Cluster<Tiny>, expected: &[bool]) {
 }
 
 /// Answers each write, and keeps it only in memory.
-fn remember(turn: &mut Turn<'_>, event: Event) {
+fn remember(step: &mut StepContext<'_>, event: Event) {
     if let Event::Write(write) = event {
-        turn.add(write);
-        turn.answer(write);
+        step.add(write);
+        step.answer(write);
     }
 }
 
 #[test]
 fn a_violation_that_cannot_be_repeated_is_an_error() {
     static BOOTS: AtomicU8 = AtomicU8::new(0);
-    let draws = |turn: &mut Turn<'_>, _| _ = turn.add(BOOTS.fetch_add(1, Ordering::Relaxed));
+    let draws = |step: &mut StepContext<'_>, _| _ = step.add(BOOTS.fetch_add(1, Ordering::Relaxed));
     let idle = Cluster { clients: &[], ..cluster(draws, ONCE, &[EMPTY]) };
     assert!(idle.problem_at_start().is_some_and(|it| it.contains("not deterministic")));
     let found = searched(&erased(&idle), SearchOptions::default());
@@ -90,9 +90,9 @@ fn sends_nothing(step: &Handled<'_, Tiny>) -> Result<(), String> {
 #[test]
 fn a_rejected_step_is_reported_although_it_changes_nothing() {
     // The two datagrams of the request are already in flight.
-    let repeats = |turn: &mut Turn<'_>, event| match event {
-        Event::Start { .. } => turn.send(1),
-        Event::Write(_) => (0..2).for_each(|_| turn.send(1)),
+    let repeats = |step: &mut StepContext<'_>, event| match event {
+        Event::Start { .. } => step.send(1),
+        Event::Write(_) => (0..2).for_each(|_| step.send(1)),
         _ => {}
     };
     let alone = Property::refinement(|view| view.every_step(sends_nothing));
@@ -142,12 +142,12 @@ fn properties_may_share_a_name() {
 #[test]
 fn a_search_that_ends_early_finds_the_same_with_any_number_of_threads() {
     // The sixth level has 6^6 states. The violation is its first, and the panic its 6,481st.
-    let notes_writes = |turn: &mut Turn<'_>, event| {
+    let notes_writes = |step: &mut StepContext<'_>, event| {
         if let Event::Message(digit) = event {
-            turn.log.push(digit);
-            assert_ne!(*turn.log, [0, 5, 0, 0, 0, 0], "a bug");
-        } else if turn.is_first {
-            (0..6).for_each(|digit| turn.send(digit));
+            step.log.push(digit);
+            assert_ne!(*step.log, [0, 5, 0, 0, 0, 0], "a bug");
+        } else if step.is_first {
+            (0..6).for_each(|digit| step.send(digit));
         }
     };
     let zeros = Property::invariant("zeros", "", |view: &View<'_, Tiny>| {

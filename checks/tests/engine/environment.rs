@@ -12,7 +12,7 @@ use holdfast_models::protocol::Purpose::{Progress, Suspicion};
 use holdfast_models::protocol::SyncPolicy::{BeforeRelease, Lazy};
 use holdfast_models::vocabulary::ReplicaId;
 
-use super::tiny::{Event, RECOVERING, Tiny, Turn};
+use super::tiny::{Event, RECOVERING, StepContext, Tiny};
 use crate::support::supervised::{cluster_of, erased, searched, supervised};
 
 const CALM: Environment = Environment::CALM;
@@ -27,14 +27,14 @@ const TWO_WRITES: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)]
 /// A protocol with a bug, and the property that the bug violates.
 #[derive(Clone, Copy)]
 struct Bug {
-    handler: fn(&mut Turn<'_>, Event),
+    handler: fn(&mut StepContext<'_>, Event),
     has_notices: bool,
     property: Property<Tiny>,
     clients: &'static [Client],
 }
 
 impl Bug {
-    const fn new(property: Property<Tiny>, handler: fn(&mut Turn<'_>, Event)) -> Self {
+    const fn new(property: Property<Tiny>, handler: fn(&mut StepContext<'_>, Event)) -> Self {
         Self { handler, has_notices: false, property, clients: ONE_WRITE }
     }
 
@@ -116,19 +116,19 @@ fn agree(view: &View<'_, Tiny>) -> bool {
 const AGREE: Property<Tiny> = Property::eventually("agree", "", agree);
 
 /// The first replica syncs each write and answers it. Returns the write if it is new.
-fn store(turn: &mut Turn<'_>, event: Event) -> Option<u8> {
+fn store(step: &mut StepContext<'_>, event: Event) -> Option<u8> {
     let Event::Write(write) = event else { return None };
-    let is_new = turn.add(write);
-    turn.save(BeforeRelease);
-    turn.answer(write);
+    let is_new = step.add(write);
+    step.save(BeforeRelease);
+    step.answer(write);
     is_new.then_some(write)
 }
 
 /// The second replica adds what arrives.
-fn follow(turn: &mut Turn<'_>, event: Event) {
+fn follow(step: &mut StepContext<'_>, event: Event) {
     if let Event::Message(write) = event {
-        turn.add(write);
-        turn.save(BeforeRelease);
+        step.add(write);
+        step.save(BeforeRelease);
     }
 }
 
@@ -137,18 +137,18 @@ fn a_crash_loses_memory() {
     let remembered = always(|view| {
         log(view, 0).is_none_or(|log| acknowledged(view).iter().all(|it| log.contains(it)))
     });
-    let never_saves = Bug::new(remembered, |turn, event| match event {
-        Event::Write(write) if turn.is_buggy => _ = (turn.add(write), turn.answer(write)),
-        _ => _ = store(turn, event),
+    let never_saves = Bug::new(remembered, |step, event| match event {
+        Event::Write(write) if step.is_buggy => _ = (step.add(write), step.answer(write)),
+        _ => _ = store(step, event),
     });
     never_saves.needs(CALM.with_crashes(1), CALM, EVERY_NETWORK);
 }
 
 #[test]
 fn a_power_failure_loses_what_is_not_synced() {
-    let never_syncs = Bug::new(KEPT, |turn, event| {
-        if store(turn, event).is_some() && turn.is_buggy {
-            turn.save(Lazy);
+    let never_syncs = Bug::new(KEPT, |step, event| {
+        if store(step, event).is_some() && step.is_buggy {
+            step.save(Lazy);
         }
     });
     never_syncs.needs(CALM.with_unclean_crashes(1), CALM.with_crashes(1), EVERY_NETWORK);
@@ -160,11 +160,11 @@ fn a_disk_shows_what_is_unsynced_even_after_the_last_power_failure() {
         let disk = view.disk(ReplicaId(0)).synced.as_deref();
         acknowledged(view).iter().all(|it| disk.is_some_and(|disk| disk.contains(it)))
     });
-    let syncs_until_it_restarts = Bug::new(is_synced, |turn, event| {
+    let syncs_until_it_restarts = Bug::new(is_synced, |step, event| {
         if event == (Event::Start { is_restart: true }) {
-            turn.add(0);
-        } else if store(turn, event).is_some() && turn.is_buggy && turn.log.contains(&0) {
-            turn.save(Lazy);
+            step.add(0);
+        } else if store(step, event).is_some() && step.is_buggy && step.log.contains(&0) {
+            step.save(Lazy);
         }
     });
     syncs_until_it_restarts.needs(FIRST.with_unclean_crashes(1), CALM, EVERY_NETWORK);
@@ -172,11 +172,11 @@ fn a_disk_shows_what_is_unsynced_even_after_the_last_power_failure() {
 
 #[test]
 fn the_notice_of_a_sync_can_follow_later_writes() {
-    let takes_any_notice = Bug::new(KEPT, |turn, event| match event {
-        Event::Write(write) if turn.add(write) => turn.save(Lazy),
+    let takes_any_notice = Bug::new(KEPT, |step, event| match event {
+        Event::Write(write) if step.add(write) => step.save(Lazy),
         Event::Synced(count) => {
-            let count = if turn.is_buggy { turn.log.len() } else { count.into() };
-            turn.log.clone().into_iter().take(count).for_each(|it| turn.answer(it));
+            let count = if step.is_buggy { step.log.len() } else { count.into() };
+            step.log.clone().into_iter().take(count).for_each(|it| step.answer(it));
         }
         _ => {}
     });
@@ -191,10 +191,10 @@ fn notices_arrive_once_and_in_order_and_not_after_a_restart() {
         let marks = log(view, 0).into_iter().flatten().filter(|it| **it >= 100);
         marks.is_sorted_by(|earlier, later| earlier < later)
     });
-    let counts = Bug::new(ascend, |turn, event| match event {
-        Event::Start { is_restart: true } => turn.log.push(200),
-        Event::Write(write) if !turn.log.contains(&200) && turn.add(write) => turn.save(Lazy),
-        Event::Synced(count) => turn.log.push(100 + count),
+    let counts = Bug::new(ascend, |step, event| match event {
+        Event::Start { is_restart: true } => step.log.push(200),
+        Event::Write(write) if !step.log.contains(&200) && step.add(write) => step.save(Lazy),
+        Event::Synced(count) => step.log.push(100 + count),
         _ => {}
     });
     let counts = Bug { has_notices: true, ..counts.with(TWO_WRITERS) };
@@ -206,10 +206,10 @@ fn notices_arrive_once_and_in_order_and_not_after_a_restart() {
 
 #[test]
 fn a_lazy_write_gets_its_notice_although_a_later_write_asks_for_a_sync() {
-    let waits = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |turn, event| match event {
-        Event::Write(1) if turn.add(1) => turn.save(Lazy),
-        Event::Write(11) => _ = store(turn, event),
-        Event::Synced(_) => turn.answer(1),
+    let waits = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |step, event| match event {
+        Event::Write(1) if step.add(1) => step.save(Lazy),
+        Event::Write(11) => _ = store(step, event),
+        Event::Synced(_) => step.answer(1),
         _ => {}
     });
     let waits = Bug { has_notices: true, ..waits.with(TWO_WRITERS) };
@@ -221,11 +221,11 @@ fn a_lazy_write_gets_its_notice_although_a_later_write_asks_for_a_sync() {
 #[test]
 fn a_crash_can_interrupt_a_save() {
     let is_whole = always(|view| log(view, 0).is_none_or(|log| log.len() % 2 == 0));
-    let trusts_half_a_record = Bug::new(is_whole, |turn, event| match event {
-        Event::Start { .. } if !turn.is_buggy => turn.log.truncate(turn.log.len() / 2 * 2),
-        Event::Write(write) if turn.log.is_empty() => {
-            turn.log.extend([write; 2]);
-            turn.save(BeforeRelease);
+    let trusts_half_a_record = Bug::new(is_whole, |step, event| match event {
+        Event::Start { .. } if !step.is_buggy => step.log.truncate(step.log.len() / 2 * 2),
+        Event::Write(write) if step.log.is_empty() => {
+            step.log.extend([write; 2]);
+            step.save(BeforeRelease);
         }
         _ => {}
     });
@@ -236,10 +236,10 @@ fn a_crash_can_interrupt_a_save() {
 
 #[test]
 fn a_disk_can_be_emptied_restored_or_lost_with_its_machine() {
-    let answers_too_early = Bug::new(KEPT, |turn, event| match event {
-        _ if turn.is_buggy => _ = store(turn, event),
-        Event::Write(write) => turn.send(write),
-        Event::Message(write) => _ = (follow(turn, event), turn.answer(write)),
+    let answers_too_early = Bug::new(KEPT, |step, event| match event {
+        _ if step.is_buggy => _ = store(step, event),
+        Event::Write(write) => step.send(write),
+        Event::Message(write) => _ = (follow(step, event), step.answer(write)),
         _ => {}
     });
     for fault in
@@ -255,14 +255,14 @@ fn a_backup_can_have_what_was_written_lazily() {
     let is_undone = always(|view| {
         acknowledged(view).len() < 2 || log(view, 0).is_none_or(|it| !it.contains(&1))
     });
-    let trusts_its_backup = Bug::new(is_undone, |turn, event| match event {
-        Event::Start { .. } if !turn.is_buggy && turn.log.contains(&RECOVERING) => {
-            *turn.log = vec![2]
+    let trusts_its_backup = Bug::new(is_undone, |step, event| match event {
+        Event::Start { .. } if !step.is_buggy && step.log.contains(&RECOVERING) => {
+            *step.log = vec![2]
         }
-        Event::Write(write) if turn.log.iter().all(|it| *it < write) => {
-            *turn.log = vec![write];
-            turn.save(Lazy);
-            turn.answer(write);
+        Event::Write(write) if step.log.iter().all(|it| *it < write) => {
+            *step.log = vec![write];
+            step.save(Lazy);
+            step.answer(write);
         }
         _ => {}
     });
@@ -276,11 +276,11 @@ fn a_restored_disk_can_look_complete() {
         let is_kept = |log: &Vec<u8>| acknowledged(view).iter().all(|it| log.contains(it));
         log(view, 0).is_none_or(|log| is_kept(log) || log.contains(&RECOVERING))
     });
-    let waits_to_be_told = Bug::new(knows, |turn, event| {
-        if event == (Event::Start { is_restart: true }) && !turn.is_buggy {
-            turn.add(RECOVERING);
+    let waits_to_be_told = Bug::new(knows, |step, event| {
+        if event == (Event::Start { is_restart: true }) && !step.is_buggy {
+            step.add(RECOVERING);
         }
-        store(turn, event);
+        store(step, event);
     });
     let restore = FIRST.with_older_copies(1);
     waits_to_be_told.needs(restore.unnoticed(), restore, EVERY_NETWORK);
@@ -288,13 +288,13 @@ fn a_restored_disk_can_look_complete() {
 
 /// Ships the writes of one client, which are numbered from 1. The buggy follower appends whatever
 /// arrives.
-const APPENDS_BLINDLY: Bug = Bug::new(PREFIX, |turn, event| match event {
+const APPENDS_BLINDLY: Bug = Bug::new(PREFIX, |step, event| match event {
     Event::Message(write)
-        if turn.is_buggy && turn.log.len() < 3 || usize::from(write) == turn.log.len() + 1 =>
+        if step.is_buggy && step.log.len() < 3 || usize::from(write) == step.log.len() + 1 =>
     {
-        turn.log.push(write);
+        step.log.push(write);
     }
-    _ => store(turn, event).into_iter().for_each(|write| turn.send(write)),
+    _ => store(step, event).into_iter().for_each(|write| step.send(write)),
 });
 
 #[test]
@@ -320,13 +320,13 @@ fn a_loss_or_a_crash_of_either_end_leaves_a_gap_on_an_ordered_link() {
 #[test]
 fn a_crash_loses_any_suffix_of_an_ordered_link_and_nothing_else() {
     // After a restart, the buggy sender repeats only its last message.
-    let repeats_one = Bug::new(PREFIX, |turn, event| match event {
-        Event::Start { .. } if turn.is_first => {
-            let skipped = if turn.is_buggy { turn.log.len().saturating_sub(1) } else { 0 };
-            turn.log.clone().into_iter().skip(skipped).for_each(|it| turn.send(it));
+    let repeats_one = Bug::new(PREFIX, |step, event| match event {
+        Event::Start { .. } if step.is_first => {
+            let skipped = if step.is_buggy { step.log.len().saturating_sub(1) } else { 0 };
+            step.log.clone().into_iter().skip(skipped).for_each(|it| step.send(it));
         }
-        Event::Message(_) => follow(turn, event),
-        _ => store(turn, event).into_iter().for_each(|write| turn.send(write)),
+        Event::Message(_) => follow(step, event),
+        _ => store(step, event).into_iter().for_each(|write| step.send(write)),
     });
     repeats_one.with(TWO_WRITES).needs(FIRST.with_crashes(1), CALM, &[Fifo]);
 }
@@ -348,13 +348,13 @@ fn a_crash_loses_messages_for_good() {
     }
 }
 
-fn never_repeats_after_a_restart(turn: &mut Turn<'_>, event: Event) {
+fn never_repeats_after_a_restart(step: &mut StepContext<'_>, event: Event) {
     match event {
-        Event::Start { .. } if turn.is_first && !turn.is_buggy => {
-            turn.log.clone().into_iter().for_each(|it| turn.send(it));
+        Event::Start { .. } if step.is_first && !step.is_buggy => {
+            step.log.clone().into_iter().for_each(|it| step.send(it));
         }
-        Event::Message(_) => follow(turn, event),
-        _ => store(turn, event).into_iter().for_each(|write| turn.send(write)),
+        Event::Message(_) => follow(step, event),
+        _ => store(step, event).into_iter().for_each(|write| step.send(write)),
     }
 }
 
@@ -363,33 +363,33 @@ fn a_crash_loses_replies() {
     let is_answered = Property::eventually("is-answered", "", |view| {
         log(view, 0).is_some_and(|log| log.len() == acknowledged(view).len())
     });
-    let answers_once = Bug::new(is_answered, |turn, event| match event {
-        Event::Start { .. } if !turn.is_buggy => {
-            turn.log.clone().into_iter().for_each(|it| turn.answer(it));
+    let answers_once = Bug::new(is_answered, |step, event| match event {
+        Event::Start { .. } if !step.is_buggy => {
+            step.log.clone().into_iter().for_each(|it| step.answer(it));
         }
-        Event::Write(write) if turn.log.contains(&write) => {}
-        _ => _ = store(turn, event),
+        Event::Write(write) if step.log.contains(&write) => {}
+        _ => _ = store(step, event),
     });
     answers_once.needs(FIRST.with_crashes(1), CALM, EVERY_NETWORK);
 }
 
 /// Sends each write, and retransmits it when a timer fires. `arms` says after which events.
-fn retransmit(turn: &mut Turn<'_>, event: Event, arms: bool) {
-    follow(turn, event);
-    if store(turn, event).is_some() || event == Event::Timeout(Progress) {
-        turn.log.clone().into_iter().for_each(|it| turn.send(it));
+fn retransmit(step: &mut StepContext<'_>, event: Event, arms: bool) {
+    follow(step, event);
+    if store(step, event).is_some() || event == Event::Timeout(Progress) {
+        step.log.clone().into_iter().for_each(|it| step.send(it));
     }
-    if turn.is_first && !turn.log.is_empty() && (arms || !turn.is_buggy) {
-        turn.arm(Progress);
+    if step.is_first && !step.log.is_empty() && (arms || !step.is_buggy) {
+        step.arm(Progress);
     }
 }
 
 #[test]
 fn the_network_loses_messages_for_good() {
-    let never_retransmits = Bug::new(AGREE, |turn, event| retransmit(turn, event, false));
+    let never_retransmits = Bug::new(AGREE, |step, event| retransmit(step, event, false));
     never_retransmits.needs(CALM.repeating().with_losses(1), CALM.repeating(), &[Datagram]);
     // A lost request leaves both logs empty.
-    let unanswered = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |turn, it| _ = store(turn, it));
+    let unanswered = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |step, it| _ = store(step, it));
     for &network in EVERY_NETWORK {
         let shows = |faults| unanswered.shows(true, Environment { network, ..faults });
         assert!(shows(CALM.with_losses(1)) && !shows(CALM), "{network:?}");
@@ -398,25 +398,25 @@ fn the_network_loses_messages_for_good() {
 
 #[test]
 fn a_timer_fires_once_and_a_crash_cancels_it() {
-    let arms_once = Bug::new(AGREE, |turn, event| {
-        let is_new = matches!(event, Event::Write(write) if !turn.log.contains(&write));
-        retransmit(turn, event, is_new);
+    let arms_once = Bug::new(AGREE, |step, event| {
+        let is_new = matches!(event, Event::Write(write) if !step.log.contains(&write));
+        retransmit(step, event, is_new);
     });
     let repeating = FIRST.repeating();
     arms_once.needs(repeating.with_losses(2), repeating, &[Datagram]);
-    let not_at_start = Bug::new(AGREE, |turn, event| {
-        let is_repeated = matches!(event, Event::Write(write) if turn.log.contains(&write));
-        retransmit(turn, event, !is_repeated && !matches!(event, Event::Start { .. }));
+    let not_at_start = Bug::new(AGREE, |step, event| {
+        let is_repeated = matches!(event, Event::Write(write) if step.log.contains(&write));
+        retransmit(step, event, !is_repeated && !matches!(event, Event::Start { .. }));
     });
     not_at_start.needs(repeating.with_crashes(1), repeating.with_losses(2), &[Datagram]);
 }
 
 #[test]
 fn a_link_can_stay_cut_and_a_replica_down() {
-    let waits_for_all = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |turn, event| match event {
-        Event::Write(write) if turn.is_buggy => turn.send(write),
-        Event::Message(write) => turn.answer(write),
-        _ => _ = store(turn, event),
+    let waits_for_all = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |step, event| match event {
+        Event::Write(write) if step.is_buggy => step.send(write),
+        Event::Message(write) => step.answer(write),
+        _ => _ = store(step, event),
     });
     for fault in [CALM.cutting(&[(0, 1)]), CALM.with_down(&[1])] {
         waits_for_all.needs(fault, CALM.cutting(&[(1, 0)]), EVERY_NETWORK);
@@ -426,9 +426,9 @@ fn a_link_can_stay_cut_and_a_replica_down() {
 #[test]
 fn a_client_can_retry() {
     let once = always(|view| log(view, 0).is_none_or(|log| log.len() <= 1));
-    let executes_retries = Bug::new(once, |turn, event| match event {
-        Event::Write(write) if turn.is_buggy => turn.log.push(write),
-        _ => _ = store(turn, event),
+    let executes_retries = Bug::new(once, |step, event| match event {
+        Event::Write(write) if step.is_buggy => step.log.push(write),
+        _ => _ = store(step, event),
     });
     executes_retries.needs(CALM.with_retries(1), CALM, &[AtMostOnce, Fifo]);
 }
@@ -436,9 +436,9 @@ fn a_client_can_retry() {
 #[test]
 fn a_request_can_arrive_after_its_client_has_gone_on() {
     let in_order = always(|view| log(view, 0).is_none_or(|log| log.is_sorted()));
-    let executes_old_requests = Bug::new(in_order, |turn, event| match event {
-        Event::Write(write) if !turn.is_buggy && turn.log.last() > Some(&write) => {}
-        _ => _ = store(turn, event),
+    let executes_old_requests = Bug::new(in_order, |step, event| match event {
+        Event::Write(write) if !step.is_buggy && step.log.last() > Some(&write) => {}
+        _ => _ = store(step, event),
     });
     executes_old_requests.with(TWO_WRITES).needs(
         CALM.with_give_ups(1),
@@ -452,9 +452,9 @@ const ONE_LEADER: Property<Tiny> = always(|view| view.running().any(|(_, log)| !
 
 #[test]
 fn a_running_replica_can_be_suspected() {
-    let takes_over_at_once = Bug::new(ONE_LEADER, |turn, event| match event {
-        Event::Start { .. } if !turn.is_first => _ = (turn.add(1), turn.arm(Suspicion)),
-        Event::Timeout(_) if turn.is_buggy => turn.log.clear(),
+    let takes_over_at_once = Bug::new(ONE_LEADER, |step, event| match event {
+        Event::Start { .. } if !step.is_first => _ = (step.add(1), step.arm(Suspicion)),
+        Event::Timeout(_) if step.is_buggy => step.log.clear(),
         _ => {}
     });
     takes_over_at_once.needs(CALM.with_suspicions(1), CALM.with_repeats(1), EVERY_NETWORK);
@@ -466,9 +466,9 @@ fn clocks_advance_differ_and_jump() {
     let is_exclusive = always(|view| {
         view.clock(ReplicaId(0)).0 >= 1 || log(view, 1).is_none_or(|log| log.is_empty())
     });
-    let has_no_margin = Bug::new(is_exclusive, |turn, event| match event {
-        Event::Timeout(_) if turn.now >= if turn.is_buggy { 1 } else { 2 } => _ = turn.add(1),
-        _ => turn.arm(Progress),
+    let has_no_margin = Bug::new(is_exclusive, |step, event| match event {
+        Event::Timeout(_) if step.now >= if step.is_buggy { 1 } else { 2 } => _ = step.add(1),
+        _ => step.arm(Progress),
     });
     let ticking = CALM.with_repeats(1).with_ticks(2);
     for fault in [ticking.with_skew(1), ticking.with_clock_jumps(1)] {

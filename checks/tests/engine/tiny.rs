@@ -12,7 +12,7 @@ pub(super) const RECOVERING: u8 = 99;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Tiny {
-    pub(super) handler: fn(&mut Turn<'_>, Event),
+    pub(super) handler: fn(&mut StepContext<'_>, Event),
     pub(super) is_buggy: bool,
     /// Whether the disk reports how many numbers it has synced.
     pub(super) has_notices: bool,
@@ -29,7 +29,7 @@ pub(super) enum Event {
 }
 
 /// One step of a replica.
-pub(super) struct Turn<'a> {
+pub(super) struct StepContext<'a> {
     pub(super) is_first: bool,
     pub(super) is_buggy: bool,
     pub(super) now: u8,
@@ -37,7 +37,7 @@ pub(super) struct Turn<'a> {
     effects: &'a mut Effects<Tiny>,
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Adds a number that is not in the log yet. Returns whether it was new.
     pub(super) fn add(&mut self, number: u8) -> bool {
         let is_new = !self.log.contains(&number);
@@ -72,7 +72,7 @@ impl Tiny {
         effects: &mut Effects<Self>,
     ) {
         let (is_first, is_buggy, now) = (me.0 == 0, self.is_buggy, now.0 as u8);
-        (self.handler)(&mut Turn { is_first, is_buggy, now, log, effects }, event);
+        (self.handler)(&mut StepContext { is_first, is_buggy, now, log, effects }, event);
     }
 }
 

@@ -190,93 +190,93 @@ pub trait Recovers {
 }
 
 /// If the replica is recovering, asks the peers that have not answered in the current round.
-pub fn ask<T: Recovers>(turn: &mut T) {
+pub fn ask<T: Recovers>(step: &mut T) {
     let Parts { doubt: &mut Some(attempt), recovery: &mut Recovery { round, answered }, .. } =
-        turn.parts()
+        step.parts()
     else {
         return;
     };
     let question = match round {
         Round::Announce => RecoveryMessage::Announce(attempt),
-        Round::Propose(_) | Round::Confirm => RecoveryMessage::Share(attempt, round, turn.state()),
+        Round::Propose(_) | Round::Confirm => RecoveryMessage::Share(attempt, round, step.state()),
     };
-    for peer in turn.peers().difference(answered).iter() {
-        turn.send_recovery(peer, question.clone());
+    for peer in step.peers().difference(answered).iter() {
+        step.send_recovery(peer, question.clone());
     }
 }
 
 /// Handles a message of this replica's recovery, or of the recovery of its sender.
-pub fn on_message<T: Recovers>(turn: &mut T, from: ReplicaId, message: &RecoveryMessage<T::State>) {
-    let Parts { doubt, generations, recovery } = turn.parts();
+pub fn on_message<T: Recovers>(step: &mut T, from: ReplicaId, message: &RecoveryMessage<T::State>) {
+    let Parts { doubt, generations, recovery } = step.parts();
     let (own, generation) = (doubt.map(|attempt| (attempt, recovery.round)), generations.current);
     let is_announcing = matches!(own, Some((_, Round::Announce)));
     match *message {
         // ignored: the answer belongs to a round that is no longer in progress.
         _ if message.answers().is_some_and(|asked| Some(asked) != own) => {}
         RecoveryMessage::Announce(attempt) if is_announcing => {
-            turn.disregard(from, Round::Announce);
-            turn.send_recovery(from, RecoveryMessage::Announcing(attempt, generation));
+            step.disregard(from, Round::Announce);
+            step.send_recovery(from, RecoveryMessage::Announcing(attempt, generation));
         }
         RecoveryMessage::Announce(attempt) => {
-            turn.disregard(from, Round::Announce);
-            turn.send_recovery(from, RecoveryMessage::Offer(attempt, turn.state()));
+            step.disregard(from, Round::Announce);
+            step.send_recovery(from, RecoveryMessage::Offer(attempt, step.state()));
             // The sender may have lost the state that this replica has shared with it.
-            propose(turn);
+            propose(step);
         }
         RecoveryMessage::Offer(_, ref state) => {
             if generation < T::generations(state).current {
-                turn.discard_disk();
-                turn.parts().recovery.answered = ReplicaSet::EMPTY;
+                step.discard_disk();
+                step.parts().recovery.answered = ReplicaSet::EMPTY;
             }
-            turn.merge_state(state);
-            count(turn, from);
+            step.merge_state(state);
+            count(step, from);
         }
         // ignored: nothing would replace the discarded data yet, so the sender is asked again.
         RecoveryMessage::Announcing(_, theirs) if generation < theirs => {}
-        RecoveryMessage::Announcing(..) | RecoveryMessage::Stored(..) => count(turn, from),
+        RecoveryMessage::Announcing(..) | RecoveryMessage::Stored(..) => count(step, from),
         // The sender asks again.
-        RecoveryMessage::Share(_, round, _) if is_announcing => turn.disregard(from, round),
+        RecoveryMessage::Share(_, round, _) if is_announcing => step.disregard(from, round),
         RecoveryMessage::Share(attempt, round, ref state) => {
-            turn.disregard(from, round);
-            turn.merge_state(state);
-            let answer = if turn.is_lacking(from, state) {
-                RecoveryMessage::Lacking(attempt, round, turn.state())
+            step.disregard(from, round);
+            step.merge_state(state);
+            let answer = if step.is_lacking(from, state) {
+                RecoveryMessage::Lacking(attempt, round, step.state())
             } else {
                 RecoveryMessage::Stored(attempt, round)
             };
-            turn.send_recovery(from, answer);
+            step.send_recovery(from, answer);
         }
-        RecoveryMessage::Lacking(.., ref state) => turn.merge_state(state),
+        RecoveryMessage::Lacking(.., ref state) => step.merge_state(state),
     }
 }
 
 /// Counts the answer of `peer`, and ends the round if it was the last.
-fn count<T: Recovers>(turn: &mut T, peer: ReplicaId) {
-    let peers = turn.peers();
-    let Parts { doubt, generations, recovery } = turn.parts();
+fn count<T: Recovers>(step: &mut T, peer: ReplicaId) {
+    let peers = step.peers();
+    let Parts { doubt, generations, recovery } = step.parts();
     recovery.answered = recovery.answered.with(peer);
     if !peers.is_subset(recovery.answered) {
         return;
     }
     let Recovery { round, .. } = std::mem::take(recovery);
     match round {
-        Round::Announce => return propose(turn),
+        Round::Announce => return propose(step),
         Round::Propose(generation) => {
             generations.current = generations.current.max(generation);
             recovery.round = Round::Confirm;
         }
         Round::Confirm => *doubt = None,
     }
-    turn.leave_round(round);
-    ask(turn);
+    step.leave_round(round);
+    ask(step);
 }
 
 /// If the replica is recovering, proposes a generation above every one that is known here.
-fn propose<T: Recovers>(turn: &mut T) {
-    let Parts { doubt: Some(attempt), generations, recovery } = turn.parts() else { return };
+fn propose<T: Recovers>(step: &mut T) {
+    let Parts { doubt: Some(attempt), generations, recovery } = step.parts() else { return };
     attempt.proposals = attempt.proposals.saturating_add(1);
     generations.proposed = generations.proposed.max(attempt.generation_floor()).saturating_add(1);
     *recovery = Recovery { round: Round::Propose(generations.proposed), ..Recovery::default() };
-    turn.leave_round(Round::Announce);
-    ask(turn);
+    step.leave_round(Round::Announce);
+    ask(step);
 }

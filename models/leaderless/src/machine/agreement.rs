@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use super::read::Change;
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Cell, Message, Pending, Register, Safeguard, Stage, Tag};
 use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Version,
@@ -18,7 +18,7 @@ pub(crate) const fn rank(ballot: Version) -> (u64, u64, ReplicaId) {
     (ballot.time, ballot.tick, ballot.origin)
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Starts phase 1 of Paxos: asks the key's replicas to promise a new ballot, and so to reject
     /// lower ballots.
     ///

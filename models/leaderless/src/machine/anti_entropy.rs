@@ -12,7 +12,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::config::placement::Fingerprint;
 use crate::{AntiEntropy, Leaderless, Message, Part, Register, Timer};
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet, Version};
@@ -40,7 +40,7 @@ impl Leaderless {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Starts a round of anti-entropy: sends digests of the next range of keys to every other
     /// replica.
     ///

@@ -11,7 +11,7 @@
 
 use std::collections::BTreeMap;
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{
     Agreement, Durable, Fallback, Message, PartialWrite, Patience, Pending, Safeguard, Stage, Tag,
     Timer, Versions, Wanted,
@@ -21,7 +21,7 @@ use holdfast_contract::vocabulary::{
     Timestamp, Value,
 };
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles a client's request. This replica becomes the request's coordinator.
     ///
     /// # Core rule 2.1: On request

@@ -2,7 +2,7 @@
 //! fallback replica keeps the update as a *hint*, and delivers it later. The replica that a hint is
 //! meant for is the hint's *owner*. Identifiers call a fallback replica a stand-in.
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{
     Fallback, Hint, HintExpiry, Leaderless, Message, Owed, Pending, Register, Safeguard, Stage,
     Tag, Timer, Wanted,
@@ -22,7 +22,7 @@ fn still_needed(hinted: ReplicaSet, holders: ReplicaSet) -> ReplicaSet {
     if hinted.intersection(holders).is_empty() { hinted } else { ReplicaSet::EMPTY }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Contacts fallback replicas for each request that some replicas of its key have not answered
     /// in time.
     ///

@@ -13,7 +13,7 @@
 //! 2. The recovering replica copies the data of all other replicas, one range of keys at a time.
 
 use super::agreement::rank;
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{
     Durable, Leaderless, Message, Pending, Piece, Recovery, Register, Safeguard, Stage, Timer,
 };
@@ -41,7 +41,7 @@ fn dot_base(nonce: u64) -> u64 {
     nonce.max(1_000 * nonce.min(1_000))
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     fn others(&self) -> ReplicaSet {
         ReplicaSet::first(self.policy.replicas).without(self.me)
     }

@@ -12,7 +12,7 @@
 //! claimant. While that replica is down, reads and writes continue, and only membership changes
 //! have to wait.
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{
     Durable, Homes, Leaderless, Membership, Message, Pending, Safeguard, Stage, Tag, Wanted,
 };
@@ -58,7 +58,7 @@ impl Durable {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// The replicas of `key`, according to the newest membership that this replica knows.
     pub(crate) fn homes(&self, key: &Key) -> ReplicaSet {
         match self.policy.membership {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Message, Pending, Register, Safeguard, Stage, Tag, Wanted};
 use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Value,
@@ -17,7 +17,7 @@ pub(crate) enum Change {
     Keep(Outcome),
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Starts the query phase: asks all replicas of `key` for their values and versions.
     pub(crate) fn ask(&mut self, author: Author, operation: Operation, key: &Key) {
         let mut answers = BTreeMap::new();

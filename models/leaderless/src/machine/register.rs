@@ -3,7 +3,7 @@
 
 use std::cmp::Ordering;
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Agreement, Cell, Deletion, Leaderless, Register, Safeguard, TieBreak};
 use holdfast_contract::vocabulary::{Key, Value, Version};
 
@@ -104,7 +104,7 @@ impl Leaderless {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Returns this replica's value and version of `key`. If it stores none, it merges the hints
     /// that it keeps for `key` and returns the result. Without hints, the result is empty.
     pub(crate) fn held(&self, key: &Key) -> Register {

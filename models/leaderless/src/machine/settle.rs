@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Durable, Membership, Message, Pending, Piece, Register, Safeguard, Stage, Tag};
 use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, ReplicaId, ReplicaSet, is_majority,
@@ -27,7 +27,7 @@ impl Piece {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Asks the old and the new members for their data in the key range that starts after `after`.
     /// A member that answers has adopted the new membership. So once a majority of the old members
     /// has answered, no coordinator can reach a quorum with the old membership.

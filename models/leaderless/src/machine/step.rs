@@ -68,15 +68,20 @@ impl Protocol for Leaderless {
             compared: None,
             recovery: Recovery::default(),
         };
-        let mut turn =
-            Turn { policy: self, me, now: Readings::new(now, 0), replica: &mut replica, effects };
-        turn.persist();
+        let mut step = StepContext {
+            policy: self,
+            me,
+            now: Readings::new(now, 0),
+            replica: &mut replica,
+            effects,
+        };
+        step.persist();
         if self.anti_entropy == AntiEntropy::Ranges {
-            turn.effects.arm.push(Timer::Compare);
+            step.effects.arm.push(Timer::Compare);
         }
-        turn.arm_for_hints();
-        turn.arm_for_tombstones();
-        turn.recover();
+        step.arm_for_hints();
+        step.arm_for_tombstones();
+        step.recover();
         replica
     }
 
@@ -107,13 +112,13 @@ impl Protocol for Leaderless {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        Turn { policy: self, me, now: readings, replica, effects }.step(input);
+        StepContext { policy: self, me, now: readings, replica, effects }.step(input);
     }
 }
 
 /// The context in which one replica handles one input: its configuration, state and clock, and the
 /// effects that it produces.
-pub(crate) struct Turn<'a> {
+pub(crate) struct StepContext<'a> {
     pub(crate) policy: &'a Leaderless,
     pub(crate) me: ReplicaId,
     pub(crate) now: Readings,
@@ -121,7 +126,7 @@ pub(crate) struct Turn<'a> {
     pub(crate) effects: &'a mut Effects<Leaderless>,
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     fn step(&mut self, input: Input<Leaderless>) {
         match input {
             Input::Request { from, request } if self.replica.durable.doubt.is_some() => {

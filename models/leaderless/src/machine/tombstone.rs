@@ -1,10 +1,10 @@
 //! Garbage-collects tombstones. Identifiers call this reaping.
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Cell, Deletion, Message, Reaping, Register, Timer};
 use holdfast_contract::vocabulary::{Author, Key, ReplicaId, ReplicaSet, Version};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Starts to track which replicas have stored the tombstone of an acknowledged deletion, so
     /// that it can be dropped once all have.
     pub(crate) fn begin_reaping(

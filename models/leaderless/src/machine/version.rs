@@ -1,6 +1,6 @@
 //! Chooses the version that a coordinator gives to an update.
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Register, Versions};
 use holdfast_contract::vocabulary::{Author, Key, LogPosition, Token, Version};
 
@@ -9,7 +9,7 @@ use holdfast_contract::vocabulary::{Author, Key, LogPosition, Token, Version};
 /// as in Kulkarni et al. 2014.
 const TICKS: u64 = 1 << 16;
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Issues the version for an update of `key` with the request id `author`. `found` is the
     /// result of the query phase, and is empty if that phase was skipped.
     ///

@@ -1,13 +1,13 @@
 //! Implements the store phase: the coordinator sends a versioned value to all replicas of the key,
 //! and waits for a write quorum.
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{
     Cell, Fallback, Message, Pending, Register, Safeguard, Stage, Tag, Timer, Versions, Wanted,
 };
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, ReplicaId, Value, Version};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Starts an update without a query phase. This is possible if versions come from a clock or a
     /// counter, for example.
     pub(crate) fn write(

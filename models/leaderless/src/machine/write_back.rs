@@ -1,11 +1,11 @@
 //! Implements write-back, or read repair: a read sends the newest value that it has found to
 //! replicas that may be stale.
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Message, Register, Wanted, WriteBack};
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, ReplicaSet};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Continues a read, or an update that changes nothing, after its query phase. It writes the
     /// newest value, `found`, back as the configuration demands, and replies with `outcome`.
     /// `behind` lists the stale replicas, whose answers differed from `found`.

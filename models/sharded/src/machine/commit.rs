@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 
 use super::part::outcome;
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{CommitRule, Coordinated, Found, Message, Part, Prepared, Stamp, Transaction};
 use holdfast_contract::vocabulary::{Author, Operation, Outcome, Refusal, ReplicaId};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// On the coordinator: starts two-phase commit for a client's update. If the update is already
     /// decided, repeats the reply instead.
     pub(crate) fn begin_update(&mut self, author: Author, operation: Operation) {

@@ -4,11 +4,11 @@
 use std::cmp::Ordering;
 
 use super::part::outcome;
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Found, Message, Part, Read, ReadRule, Reading, Safeguard, Stamp};
 use holdfast_contract::vocabulary::{Author, Operation, ReplicaId};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// On the coordinator: starts a client's read, with the current clock reading as the timestamp
     /// of its snapshot. Other clocks may be up to `uncertainty` ahead, so the read must also see
     /// writes with timestamps up to that much later.

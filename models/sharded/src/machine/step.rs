@@ -44,13 +44,13 @@ impl Protocol for Sharded {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        Turn { policy: self, me, now, replica, effects, own: VecDeque::new() }.step(input);
+        StepContext { policy: self, me, now, replica, effects, own: VecDeque::new() }.step(input);
     }
 }
 
 /// The context in which one shard handles one input: its configuration, state and clock, and the
 /// effects that it produces.
-pub(crate) struct Turn<'a> {
+pub(crate) struct StepContext<'a> {
     pub(crate) policy: &'a Sharded,
     pub(crate) me: ReplicaId,
     pub(crate) now: Timestamp,
@@ -61,7 +61,7 @@ pub(crate) struct Turn<'a> {
     own: VecDeque<Message>,
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     fn step(&mut self, input: Input<Sharded>) {
         let before = self.replica.durable.clone();
         match input {

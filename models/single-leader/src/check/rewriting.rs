@@ -2,7 +2,7 @@
 //! Each such change is tried in every explored state.
 
 use super::predicates::{replica, state_at};
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{Message, Replica, SingleLeader};
 use holdfast_cluster::properties;
 use holdfast_contract::protocol::{Effects, SyncPolicy};
@@ -18,7 +18,7 @@ properties! { for SingleLeader;
             let mut after = before.clone();
             [policy.keeping_entries(), policy.marking(), policy.compacting()].iter().all(|paced| {
                 let mut effects = Effects::none();
-                Turn::new(paced, me, Timestamp(0), &mut after, &mut effects).compact(SyncPolicy::Lazy, |_, _| true);
+                StepContext::new(paced, me, Timestamp(0), &mut after, &mut effects).compact(SyncPolicy::Lazy, |_, _| true);
                 is_compacted(before, &after)
             })
         })

@@ -6,7 +6,7 @@ pub(crate) mod message;
 mod step;
 mod admission;
 pub(crate) mod replay;
-pub(crate) mod turn;
+pub(crate) mod step_context;
 pub(crate) mod replication;
 mod failover;
 mod read;

@@ -1,15 +1,15 @@
 //! Decides which replicas may answer a read, and what they check first. By default only the leader
 //! does, using Raft's read index.
 
-use super::turn::Leading;
-use super::turn::Turn;
+use super::step_context::Leading;
+use super::step_context::StepContext;
 use crate::{Leader, Message, PendingRead, Progress, ReadRule, Safeguard};
 use holdfast_contract::vocabulary::{
     Author, ClientId, Clocks, Epoch, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply,
     Request, RequestId, StateMachine, Timestamp, Token,
 };
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles a client's read at a follower or candidate. Part of rule 4.1.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         let has_a_copy = self.replica.members.contains(self.me) && !self.keeps_no_data();
@@ -47,7 +47,7 @@ impl Turn<'_> {
     }
 }
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     /// Answers a read from this replica's applied state. With the setting `read token`, the replica
     /// refuses instead if the client has already seen a later position. A recovering replica always
     /// refuses, because it may lack writes that it has shown before.
@@ -75,7 +75,7 @@ impl<L> Turn<'_, L> {
     }
 }
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     /// Whether a leader may acknowledge writes without this replica, although it waits for all.
     ///
     /// # Other settings

@@ -2,7 +2,7 @@
 //! handler.
 
 use super::state::{Controller, Durable, Replica, Role};
-use super::turn::Turn;
+use super::step_context::StepContext;
 use crate::{Message, Monitor, Participant, Registry, Remembered, Safeguard, SingleLeader, Timer};
 use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings};
 #[cfg(feature = "model-checking")]
@@ -60,13 +60,13 @@ impl Protocol for SingleLeader {
         let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
         let mut replica = Replica::from_durable(durable, now);
         replica.doubt = remembered.and_then(Remembered::doubt);
-        let mut turn = Turn::new(self, me, now, &mut replica, effects);
-        turn.skip_impossible_recovery();
+        let mut step = StepContext::new(self, me, now, &mut replica, effects);
+        step.skip_impossible_recovery();
         match remembered {
-            None => turn.start_first(),
-            Some(_) => turn.start_again(),
+            None => step.start_first(),
+            Some(_) => step.start_again(),
         }
-        turn.follow_cluster_time();
+        step.follow_cluster_time();
         if self.without_data().contains(me) {
             return Participant::Witness(Box::new(replica));
         }
@@ -117,13 +117,14 @@ impl Protocol for SingleLeader {
             Participant::Controller(controller) => controller.step(self, input, effects),
             Participant::Monitor(monitor) => monitor.step(self, input, effects),
             Participant::Replica(replica) | Participant::Witness(replica) => {
-                Turn { policy: self, me, now: readings, replica, effects, leader: () }.step(input);
+                StepContext { policy: self, me, now: readings, replica, effects, leader: () }
+                    .step(input);
             }
         }
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     fn step(&mut self, input: Input<SingleLeader>) {
         match input {
             Input::Request { from, request } => self.on_request(from, request),
@@ -140,7 +141,7 @@ impl Turn<'_> {
 
     fn on_request(&mut self, client: ClientId, request: Request) {
         match self.replica.role {
-            Role::Leader(_) => self.as_leader(|turn| turn.on_request(client, request)),
+            Role::Leader(_) => self.as_leader(|step| step.on_request(client, request)),
             Role::Follower | Role::Candidate(_) if request.operation.is_update() => {
                 self.redirect(client, request.id);
             }
@@ -155,10 +156,10 @@ impl Turn<'_> {
                 self.on_append(from, epoch, previous, entries, commit);
             }
             Message::Appended { epoch, position, .. } if from == self.me => {
-                self.as_leader(|turn| turn.on_synced(epoch, position));
+                self.as_leader(|step| step.on_synced(epoch, position));
             }
             Message::Appended { epoch, position, incarnation } => {
-                self.on_answer(from, epoch, |turn| turn.on_appended(from, position, incarnation));
+                self.on_answer(from, epoch, |step| step.on_appended(from, position, incarnation));
             }
             Message::Remind { epoch, position, incarnation } => {
                 self.on_reminder(epoch, position, incarnation);
@@ -168,13 +169,13 @@ impl Turn<'_> {
             }
             Message::AppendedInDoubt { epoch, position, incarnation, nonce } => {
                 if self.observe_epoch(epoch) {
-                    self.as_leader(|turn| {
-                        turn.on_appended_in_doubt(from, position, incarnation, nonce);
+                    self.as_leader(|step| {
+                        step.on_appended_in_doubt(from, position, incarnation, nonce);
                     });
                 }
             }
             Message::NotAppended { epoch, resume, incarnation } => {
-                self.on_answer(from, epoch, |turn| turn.on_not_appended(from, resume, incarnation));
+                self.on_answer(from, epoch, |step| step.on_not_appended(from, resume, incarnation));
             }
             Message::Snapshot { epoch, snapshot, entries, commit, incarnation: _ } => {
                 self.on_snapshot(from, epoch, snapshot, entries, commit);
@@ -198,7 +199,7 @@ impl Turn<'_> {
                 self.on_confirm(from, epoch, round, asked_at);
             }
             Message::Confirmed { epoch, round, asked_at } => {
-                self.on_answer(from, epoch, |turn| turn.on_confirmed(from, round, asked_at));
+                self.on_answer(from, epoch, |step| step.on_confirmed(from, round, asked_at));
             }
             Message::Announce(registry) => self.on_announce(&registry),
             // ignored: these messages are for the controller.
@@ -208,14 +209,14 @@ impl Turn<'_> {
 
     fn on_timeout(&mut self, timer: Timer) {
         match timer {
-            Timer::Heartbeat => self.as_leader(|turn| turn.on_heartbeat()),
+            Timer::Heartbeat => self.as_leader(|step| step.on_heartbeat()),
             Timer::Suspect => self.policy.failover().on_suspect(self),
             Timer::Decide => self.policy.failover().on_decide(self),
-            Timer::AckTimeout => self.as_leader(|turn| turn.on_ack_timeout()),
-            Timer::Evict(follower) => self.as_leader(|turn| turn.on_evict(follower)),
-            Timer::CheckQuorum => self.as_leader(|turn| turn.on_check_quorum()),
-            Timer::HandOver(successor) => self.as_leader(|turn| turn.on_hand_over(successor)),
-            Timer::CatchUp => self.as_leader(|turn| turn.on_catch_up()),
+            Timer::AckTimeout => self.as_leader(|step| step.on_ack_timeout()),
+            Timer::Evict(follower) => self.as_leader(|step| step.on_evict(follower)),
+            Timer::CheckQuorum => self.as_leader(|step| step.on_check_quorum()),
+            Timer::HandOver(successor) => self.as_leader(|step| step.on_hand_over(successor)),
+            Timer::CatchUp => self.as_leader(|step| step.on_catch_up()),
             // ignored: this timer is for the controller.
             Timer::Appoint(_) => {}
         }

@@ -2,7 +2,7 @@
 //! transaction that is to be appended, and a read barrier, which asks for a log position that
 //! covers every write acknowledged to a client (like Raft's read index).
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Message, SnapshotRule, Timer};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
@@ -10,7 +10,7 @@ use holdfast_contract::vocabulary::{
 };
 use holdfast_single_leader::Role;
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Sends a message to the replica that this replica believes to be the leader. If no leader is
     /// known, or the belief is wrong, the message is lost, and the `Repeat` timer sends it again.
     pub(crate) fn send_to_leader(&mut self, message: Message) {

@@ -5,14 +5,14 @@
 use std::ops::RangeInclusive;
 
 use super::state::{Asked, Replica};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Message, SnapshotRule};
 use holdfast_contract::vocabulary::{
     Author, ClientId, LogPosition, Operation, Outcome, Refusal, Request, RequestId, Token,
 };
 use holdfast_single_leader::{self as single_leader, Participant};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Queues a client's request. `settle` executes the request as soon as this replica has applied
     /// enough of the log.
     ///

@@ -42,9 +42,9 @@ impl Protocol for Certification {
         let log = self.log.start(me, remembered, now, &mut of_log);
         let (asked, pending, ends) = Default::default();
         let mut replica = Replica { log, asked, pending, ends };
-        let mut turn = Turn::new(self, me, Readings::new(now, 0), &mut replica, effects);
-        turn.pass_on(of_log);
-        turn.effects.arm.push(Timer::Repeat);
+        let mut step = StepContext::new(self, me, Readings::new(now, 0), &mut replica, effects);
+        step.pass_on(of_log);
+        step.effects.arm.push(Timer::Repeat);
         replica
     }
 
@@ -89,13 +89,13 @@ impl Protocol for Certification {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        Turn::new(self, me, readings, replica, effects).step(input);
+        StepContext::new(self, me, readings, replica, effects).step(input);
     }
 }
 
 /// The context in which a replica handles one input: its configuration, its state, and the effects
 /// collected so far.
-pub(crate) struct Turn<'a> {
+pub(crate) struct StepContext<'a> {
     pub(crate) policy: &'a Certification,
     pub(crate) me: ReplicaId,
     pub(crate) now: Readings,
@@ -106,7 +106,7 @@ pub(crate) struct Turn<'a> {
     own: VecDeque<Message>,
 }
 
-impl<'a> Turn<'a> {
+impl<'a> StepContext<'a> {
     const fn new(
         policy: &'a Certification,
         me: ReplicaId,

@@ -54,7 +54,7 @@ impl Certification {
         let mut store = known.unwrap_or(snapshot).clone();
         let mut account = REFINEMENT.as_ref()?.account(step.is_told);
         let (me, begin) = (account.thing::<Replica>(step.me), store.applied.position);
-        let mut turn = Turn { account, me, begin, end, named: BTreeMap::new() };
+        let mut mapping = StepAccount { account, me, begin, end, named: BTreeMap::new() };
         for (position, applied) in since(&store).filter_map(|at| Some((at, entry(at)?))) {
             let before = store.clone();
             store.apply(applied);
@@ -63,7 +63,7 @@ impl Certification {
             {
                 let between = (executed.snapshot.0 + 1..position.0).map(LogPosition);
                 let between: Vec<_> = between.filter_map(entry).collect();
-                turn.certify(position, *client, (executed, &between), [&before, &store])?;
+                mapping.certify(position, *client, (executed, &between), [&before, &store])?;
             }
         }
         if store != is.exposed {
@@ -75,7 +75,7 @@ impl Certification {
             let is_logged = |command: &Command| matches!(command, Command::Update { client: by, request, .. } if (by, *request) == (client, reply.request));
             let is_submitted = pending.is_some_and(|it| it.contains_key(&author));
             if is_submitted || entry(reply.token.0).is_some_and(|it| is_logged(&it.command)) {
-                turn.reply(&store, *client, reply);
+                mapping.reply(&store, *client, reply);
             }
         }
         if step.is_obliged {
@@ -83,10 +83,10 @@ impl Certification {
             let waiting =
                 waiting.flat_map(|it| it.replica.pending.keys().chain(it.replica.asked.keys()));
             for author in waiting.filter(|it| step.reply_to(it.client, it.request).is_none()) {
-                turn.omit_reply(is, *author);
+                mapping.omit_reply(is, *author);
             }
         }
-        turn.account.judge(me)
+        mapping.account.judge(me)
     }
 }
 
@@ -108,7 +108,7 @@ fn may_write(entry: &LogEntry, key: &Key) -> bool {
 }
 
 /// The account of a step that applies the log after `begin`, up to `end`.
-struct Turn<'a> {
+struct StepAccount<'a> {
     account: Account<'a>,
     me: Thing,
     begin: LogPosition,
@@ -116,7 +116,7 @@ struct Turn<'a> {
     named: BTreeMap<LogPosition, Thing>,
 }
 
-impl Turn<'_> {
+impl StepAccount<'_> {
     /// The transaction at `position` meets the last writers of its keys in the store `before`.
     /// `between` are the entries since its snapshot, as far as the log has them.
     fn certify(

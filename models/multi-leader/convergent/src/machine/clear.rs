@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::event::Change;
-use super::step::Turn;
+use super::step::StepContext;
 use super::update::Decision;
 use crate::{Kind, Limit, RegisterRule};
 use holdfast_contract::vocabulary::{Context, Key, Outcome, Refusal, Value};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Decides a `Write` of `value`, or a `Delete`. `known` is the client's causal context.
     ///
     /// # Rule 3.5: Keys of other types

@@ -2,7 +2,7 @@
 //! element was removed.
 
 use super::event::Change;
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Collection, Convergent, Event, Set, SetRule};
 use holdfast_contract::vocabulary::{Dot, Map, ReplicaId};
 
@@ -22,7 +22,7 @@ impl Convergent {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Updates the tombstones after `event` has been applied, so that a removed set element does
     /// not reappear if the update that added it arrives late. `before` is the key's set
     /// without the event.

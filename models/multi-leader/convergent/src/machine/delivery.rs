@@ -6,7 +6,7 @@ use super::collection::note_removal;
 use super::event::Event;
 use super::set::Memory;
 use super::state::{Answered, Durable};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{
     Clock, Convergent, CounterRule, Delivery, Message, Propagation, RegisterRule, Safeguard,
     SetRule, Ties, Told,
@@ -17,7 +17,7 @@ use holdfast_contract::vocabulary::{ClientId, Dot, Map, ReplicaId, ReplicaSet};
 /// updates are dropped, and anti-entropy resends them later.
 const MOST_WAITING: usize = 1 << 12;
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles updates that another replica has sent.
     ///
     /// # Core rule 2.1: On message `Events`

@@ -1,12 +1,12 @@
 //! Turns a client's edit of a set or a text into a change that can be replicated.
 
 use super::event::Change;
-use super::step::Turn;
+use super::step::StepContext;
 use super::update::Decision;
 use crate::Kind;
 use holdfast_contract::vocabulary::{Context, Edit, Key, Outcome, Place, Refusal, Value};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Decides what `edit` changes at `key`, and what the client is answered. If the client sent
     /// its causal context `known`, positions refer to the text as the client saw it.
     pub(crate) fn decide_edit(&self, key: &Key, edit: &Edit, known: Option<&Context>) -> Decision {

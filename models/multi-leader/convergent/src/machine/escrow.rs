@@ -11,11 +11,11 @@
 //! often ran out of quota.
 
 use super::event::Change;
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Limit, Message, Safeguard, Want};
 use holdfast_contract::vocabulary::{Author, Key, Outcome, Refusal, ReplicaId, ReplicaSet};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Asks other replicas for escrow quota, after this replica has refused a decrement because its
     /// own quota was too small. `author` identifies the refused request, and `amount` is negative.
     ///

@@ -1,11 +1,11 @@
 //! Gossip (anti-entropy): each replica periodically reports which updates it has applied, and its
 //! peers send it the missing ones.
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Delivery, Durable, Event, Message, Propagation, Timer, Topology};
 use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// # Core rule 2.3: On timer `Gossip`
     /// 1. Send `Have(delivered)` to all other replicas, and arm the timer again.
     ///

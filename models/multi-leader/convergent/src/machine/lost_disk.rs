@@ -5,7 +5,7 @@
 //! [`holdfast_contract::recovery`], and this file has what they do to a convergent replica.
 
 use super::state::{Durable, Replica};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Convergent, Delivery, Incarnation, Message, Propagation, Safeguard, Told};
 use holdfast_contract::recovery::{
     self, Attempt, Generations, Parts, Recovers, RecoveryMessage, Round,
@@ -37,7 +37,7 @@ impl Replica {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// If this replica is recovering, asks the replicas that have not answered yet.
     ///
     /// # Rule 4.1: Recover
@@ -89,7 +89,7 @@ impl Turn<'_> {
     }
 }
 
-impl Recovers for Turn<'_> {
+impl Recovers for StepContext<'_> {
     type State = Told;
 
     fn parts(&mut self) -> Parts<'_> {

@@ -37,13 +37,13 @@ impl Protocol for Convergent {
         effects: &mut Effects<Self>,
     ) -> Replica {
         let mut replica = Replica::from_durable(durable.cloned().unwrap_or_default());
-        let mut turn = Turn { policy: self, me, now, replica: &mut replica, effects };
+        let mut step = StepContext { policy: self, me, now, replica: &mut replica, effects };
         if durable.is_none() {
             // On the first start, sync the empty state to disk before doing anything else.
-            turn.persist();
+            step.persist();
         }
-        turn.effects.arm.push(Timer::Gossip);
-        turn.recover();
+        step.effects.arm.push(Timer::Gossip);
+        step.recover();
         replica
     }
 
@@ -63,7 +63,7 @@ impl Protocol for Convergent {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        Turn { policy: self, me, now, replica, effects }.step(input);
+        StepContext { policy: self, me, now, replica, effects }.step(input);
     }
 
     /// This protocol measures no durations.
@@ -81,7 +81,7 @@ impl Protocol for Convergent {
 
 /// Everything that a handler needs while one replica processes one input: settings, clock, state,
 /// and the effects to fill in.
-pub(crate) struct Turn<'a> {
+pub(crate) struct StepContext<'a> {
     pub(crate) policy: &'a Convergent,
     pub(crate) me: ReplicaId,
     pub(crate) now: Timestamp,
@@ -89,7 +89,7 @@ pub(crate) struct Turn<'a> {
     pub(crate) effects: &'a mut Effects<Convergent>,
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     fn step(&mut self, input: Input<Convergent>) {
         match input {
             Input::Request { from, request } if self.replica.durable.doubt.is_some() => {

@@ -13,7 +13,7 @@ use super::delivery::note;
 use super::event::{Change, Event, Stamp};
 use super::incarnation::unmarked;
 use super::state::Answered;
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Cell, Clock, CounterRule, Kind, Limit, RegisterRule, Safeguard};
 use holdfast_contract::vocabulary::{
     Author, ClientId, Context, Dot, Edit, Key, Operation, Outcome, Refusal, Request, Value,
@@ -23,7 +23,7 @@ use holdfast_contract::vocabulary::{
 /// client, or `Err` with only the outcome if the request is refused or changes nothing.
 pub(crate) type Decision = Result<(Key, Change, Outcome), Outcome>;
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Answers a client's read from the updates that this replica has applied.
     ///
     /// # Core rule 1.2: On request to read

@@ -5,7 +5,7 @@
 //! are in [`holdfast_contract::recovery`], and this file has what they do to a region.
 
 use super::state::{Durable, Replica};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{HomeRegion, Message, ReadRule, Record, Safeguard, Told};
 use holdfast_contract::recovery::{
     self, Attempt, Generations, Parts, Recovers, RecoveryMessage, Round,
@@ -29,7 +29,7 @@ impl Replica {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// If this region is recovering, asks the regions that have not answered yet.
     ///
     /// # Rule 3.1: Recover
@@ -127,7 +127,7 @@ impl Turn<'_> {
     }
 }
 
-impl Recovers for Turn<'_> {
+impl Recovers for StepContext<'_> {
     type State = Told;
 
     fn parts(&mut self) -> Parts<'_> {

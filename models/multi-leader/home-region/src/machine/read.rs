@@ -3,11 +3,11 @@
 //! local snapshot.
 
 use super::relocation::Role;
-use super::step::{Asked, Turn};
+use super::step::{Asked, StepContext};
 use crate::{Disaster, ReadRule};
 use holdfast_contract::vocabulary::{Key, Outcome, Refusal};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles a client's read, which either came directly from the client or was forwarded by
     /// another region.
     ///

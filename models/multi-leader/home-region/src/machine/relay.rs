@@ -7,7 +7,7 @@
 //! of the silent region's log sends its whole state, and the receiver merges that state as in a
 //! recovery.
 
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{HomeRegion, Message, Timer, Told};
 use holdfast_contract::recovery::Recovers;
 use holdfast_contract::vocabulary::ReplicaId;
@@ -20,7 +20,7 @@ impl HomeRegion {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// # Rule 4.2: *Ask for a relay*, if there are at least three regions
     /// 1. Send `AskRelay` with `applied[silent]` to all other regions except the silent one.
     /// 2. Arm `Silence` for the silent region.

@@ -5,7 +5,7 @@
 //! then it also has every earlier entry of the old home.
 
 use super::state::{Change, Entry};
-use super::step::{Asked, Turn};
+use super::step::{Asked, StepContext};
 use crate::{Disaster, Message, Record, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 
@@ -20,7 +20,7 @@ pub(crate) enum Role {
     Elsewhere(ReplicaId, Epoch),
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// The role of this region for `key`. A key's epoch grows with each move. If the request
     /// `asked` was forwarded with a later epoch than this region knows, the key is moving here, but
     /// the `Move` entry has not arrived yet. With the same epoch, takeovers have led to two moves,

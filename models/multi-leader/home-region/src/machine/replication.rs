@@ -3,12 +3,12 @@
 
 use super::record::Stamp;
 use super::state::{Change, Entry};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Message, ReadRule, Safeguard, Timer};
 use holdfast_contract::recovery::Recovers;
 use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Appends an entry to this region's log, and applies it. The entry's time is later than that
     /// of every entry applied here, and later than `seen`, the latest time that the client has seen
     /// (its session token).

@@ -44,16 +44,16 @@ impl Protocol for HomeRegion {
             awaited: 0,
             recovery: Recovery::default(),
         };
-        let mut turn = Turn { policy: self, me, replica: &mut replica, effects };
+        let mut step = StepContext { policy: self, me, replica: &mut replica, effects };
         if durable.is_none() {
             // On the first start, sync the empty state to disk before doing anything else.
-            turn.persist();
+            step.persist();
         }
-        turn.effects.arm.push(Timer::Gossip);
+        step.effects.arm.push(Timer::Gossip);
         if self.disaster == Disaster::TakeOver || self.relays() {
-            turn.effects.arm.extend(self.others(me).map(Timer::Silence));
+            step.effects.arm.extend(self.others(me).map(Timer::Silence));
         }
-        turn.recover();
+        step.recover();
         replica
     }
 
@@ -73,13 +73,13 @@ impl Protocol for HomeRegion {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        Turn { policy: self, me, replica, effects }.step(input);
+        StepContext { policy: self, me, replica, effects }.step(input);
     }
 }
 
 /// Everything that a handler needs while one region processes one input: settings, state, and the
 /// effects to fill in.
-pub(crate) struct Turn<'a> {
+pub(crate) struct StepContext<'a> {
     pub(crate) policy: &'a HomeRegion,
     pub(crate) me: ReplicaId,
     pub(crate) replica: &'a mut Replica,
@@ -97,7 +97,7 @@ pub(crate) struct Asked {
     pub(crate) epoch: Epoch,
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     fn step(&mut self, input: Input<HomeRegion>) {
         match input {
             Input::Request { from, request } => {

@@ -3,7 +3,7 @@
 
 use super::relocation::Role;
 use super::state::{Change, Entry, Settled};
-use super::step::{Asked, Turn};
+use super::step::{Asked, StepContext};
 use crate::{Homing, Safeguard};
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, Refusal, Value, added};
 
@@ -12,7 +12,7 @@ use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, Refusal, Va
 /// could make the clock overflow.
 const MOST_AHEAD: u64 = 1 << 32;
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles a client's update, which either came directly from the client or was forwarded by
     /// another region.
     ///

@@ -2,14 +2,14 @@
 //! prepare, decides whether to commit, and sends them the decision.
 
 use super::state::{Change, Claim, Pending, Transaction};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Conflict, Message, Safeguard};
 use holdfast_contract::vocabulary::{
     Author, ClientId, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Request, RequestId,
     Value, added,
 };
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles a client's update by beginning a transaction, which this replica coordinates.
     ///
     /// # Core rule 2.1: On request to update

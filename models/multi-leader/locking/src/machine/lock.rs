@@ -2,11 +2,11 @@
 //! that find a key locked.
 
 use super::state::{Claim, Lock, Transaction};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Conflict, LockLife, Message};
 use holdfast_contract::vocabulary::Key;
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles a coordinator's request to lock a key: grants the lock, queues the transaction, or
     /// refuses it.
     ///

@@ -20,7 +20,7 @@
 use std::collections::BTreeMap;
 
 use super::state::{Change, Durable, Recovery};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Locking, Message, Safeguard, Told};
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 
@@ -33,7 +33,7 @@ impl Locking {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     fn others(&self) -> ReplicaSet {
         ReplicaSet::first(self.policy.replicas).without(self.me)
     }

@@ -2,11 +2,11 @@
 //! coordinator's decision.
 
 use super::state::{Change, Prepared, Transaction};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Message, Safeguard};
 use holdfast_contract::vocabulary::Key;
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles a coordinator's request to prepare: saves the change on disk, and votes to commit.
     ///
     /// # Core rule 3.3: On message `Prepare`

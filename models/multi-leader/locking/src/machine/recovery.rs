@@ -3,11 +3,11 @@
 //! Recovery from a disk that has lost data is in `lost_disk.rs`.
 
 use super::state::{Replica, Transaction};
-use super::step::Turn;
+use super::step::StepContext;
 use crate::{Message, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Resends every message that has not been answered, because the message or its answer may have
     /// been lost.
     ///

@@ -52,14 +52,14 @@ impl Protocol for Locking {
             aborted: Default::default(),
             recovery: Default::default(),
         };
-        let mut turn = Turn::new(self, me, now, &mut replica, effects);
+        let mut step = StepContext::new(self, me, now, &mut replica, effects);
         if durable.is_none() {
             // At the first start, sync the empty state before the replica does anything else.
-            turn.persist();
+            step.persist();
         }
-        turn.effects.arm.push(Timer::Repeat);
-        turn.effects.arm.extend(self.others(me).map(Timer::Silence));
-        turn.recover();
+        step.effects.arm.push(Timer::Repeat);
+        step.effects.arm.extend(self.others(me).map(Timer::Silence));
+        step.recover();
         replica
     }
 
@@ -79,13 +79,13 @@ impl Protocol for Locking {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        Turn::new(self, me, now, replica, effects).step(input);
+        StepContext::new(self, me, now, replica, effects).step(input);
     }
 }
 
 /// The context in which a replica handles one input: its configuration, its state, and the effects
 /// collected so far.
-pub(crate) struct Turn<'a> {
+pub(crate) struct StepContext<'a> {
     pub(crate) policy: &'a Locking,
     pub(crate) me: ReplicaId,
     pub(crate) now: Timestamp,
@@ -96,7 +96,7 @@ pub(crate) struct Turn<'a> {
     own: VecDeque<Message>,
 }
 
-impl<'a> Turn<'a> {
+impl<'a> StepContext<'a> {
     const fn new(
         policy: &'a Locking,
         me: ReplicaId,

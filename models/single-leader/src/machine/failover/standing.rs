@@ -4,12 +4,12 @@
 //! would wait for it for ever. But the replica then hears from no leader, and times out. That is
 //! when it tells the others its epoch, whether or not it may start an election.
 
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{Contact, FIRST_EPOCH, Message, ReadRule, Role, Safeguard, Timer};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Epoch, ReplicaSet};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Whether this replica is an *outsider*: it is not a member, and no uncommitted entry removes
     /// it. A replica whose removal is uncommitted is not an outsider yet, because it may have to
     /// become leader to commit that removal (Ongaro, *Consensus*, 2014, §4.2.2).

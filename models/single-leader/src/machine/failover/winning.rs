@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use crate::machine::replay::apply_to;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{Election, Eviction, Leader, Progress, RegistryView, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Command, LogPosition, ReplicaSet};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Becomes leader of the current epoch, and appends a no-op entry. Committing that entry also
     /// commits all entries before it.
     pub(super) fn become_leader(&mut self, in_sync: ReplicaSet) {
@@ -21,10 +21,10 @@ impl Turn<'_> {
         };
         let epoch_start = self.replica.durable.log.last_position().next();
         self.begin_leading(epoch_start, in_sync);
-        self.as_leader(|turn| {
-            turn.append(Command::NewEpoch);
-            turn.advance_commit_index();
-            turn.replicate();
+        self.as_leader(|step| {
+            step.append(Command::NewEpoch);
+            step.advance_commit_index();
+            step.replicate();
         });
     }
 
@@ -71,7 +71,7 @@ impl Turn<'_> {
         if self.policy.election == Election::PreVote {
             self.effects.arm.push(Timer::CheckQuorum);
         }
-        self.as_leader(|turn| turn.time_acknowledgements());
+        self.as_leader(|step| step.time_acknowledgements());
         self.others().iter().for_each(|follower| self.watch_follower(follower));
         self.others().iter().for_each(|follower| self.may_hand_over(follower));
     }

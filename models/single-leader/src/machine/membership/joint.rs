@@ -11,8 +11,8 @@
 //! change that an earlier leader began. Otherwise an earlier leader, whose log has different
 //! changes, could be elected again by a different set of members.
 
-use crate::machine::turn::Leading;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::Leading;
+use crate::machine::step_context::StepContext;
 use crate::{Changing, Durable, Replica, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{Command, LogPosition, ReplicaSet, is_majority};
 
@@ -132,7 +132,7 @@ impl SingleLeader {
     }
 }
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     /// All replicas whose votes count: the members and, during joint consensus, the old members
     /// too.
     pub(crate) fn voters(&self) -> ReplicaSet {

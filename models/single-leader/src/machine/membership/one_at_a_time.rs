@@ -4,7 +4,7 @@
 //! A new replica first catches up as a non-voting learner, because a lagging member would stall
 //! every commit that needs it.
 
-use crate::machine::turn::Leading;
+use crate::machine::step_context::Leading;
 use crate::{AckRule, Election, Joining, Leader, Replica, Safeguard, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{
     Command, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Terms, is_majority,

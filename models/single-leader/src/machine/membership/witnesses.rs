@@ -5,7 +5,7 @@
 //! acknowledged. That is enough to refuse a candidate whose log ends before that entry. An arbiter
 //! saves no log id. It therefore votes for any candidate, and so it must not acknowledge entries.
 
-use crate::machine::turn::{Leading, Turn};
+use crate::machine::step_context::{Leading, StepContext};
 use crate::{AckRule, FIRST_LEADER, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
     Epoch, Log, LogMark, LogPosition, ReplicaId, ReplicaSet, Sequence,
@@ -64,7 +64,7 @@ impl Leading<'_> {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Whether this replica stores no data, which means that it is a witness or an arbiter.
     pub(crate) fn keeps_no_data(&self) -> bool {
         self.policy.without_data().contains(self.me)

@@ -26,8 +26,8 @@
 //! set. A trusted replica takes part at once. It still raises its incarnation, so that the leader
 //! sends it the log again.
 
-use crate::machine::turn::Leading;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::Leading;
+use crate::machine::step_context::StepContext;
 use crate::{
     AckRule, Election, Message, Progress, Rejoin, Remembered, Replica, Safeguard, SingleLeader,
 };
@@ -129,7 +129,7 @@ impl SingleLeader {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles the leader's reminder that this replica has acknowledged the log up to `position`.
     ///
     /// # Rule 6.5: On message `Remind`

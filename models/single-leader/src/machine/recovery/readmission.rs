@@ -4,7 +4,7 @@
 //! without a majority may have been deposed, so its commit proves nothing. In both cases the leader
 //! finds out which replicas store the follower's recovery entry, and then *readmits* the follower.
 
-use crate::machine::turn::{Leading, Turn};
+use crate::machine::step_context::{Leading, StepContext};
 use crate::{Message, SingleLeader};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{ClientId, Epoch, LogPosition, ReplicaId};
@@ -45,7 +45,7 @@ impl Leading<'_> {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// # Rule 6.10: On message `Readmit`
     /// 1. Drop the message, without adopting its epoch, unless this replica is recovering and has
     ///    the message's `epoch` and `incarnation`.

@@ -4,12 +4,12 @@
 //! must still honour it after a restart. Leases are the only reason for this.
 
 use crate::machine::state::{Contact, Durable, FIRST_EPOCH, Replica, Role};
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{AckMeans, FIRST_LEADER, Replayed, SingleLeader, Truncation};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Starts a replica of a new cluster.
     ///
     /// # Core rule 1.1: On start, the first time

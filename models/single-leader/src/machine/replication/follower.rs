@@ -7,12 +7,12 @@
 //! receives. The scenario `lost-update-was-compacted` shows this.
 
 use crate::machine::replay::apply_to;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{AckMeans, Durable, Message, Role, Safeguard, Truncation, Visibility};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles an `Append` from the leader, and appends its entries if they continue this replica's
     /// log.
     ///

@@ -7,13 +7,13 @@
 //! every appointment. So the version alone is enough to reject a deposed leader's proposals. That
 //! might not hold with a version for each key.
 
-use crate::machine::turn::Leading;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::Leading;
+use crate::machine::step_context::StepContext;
 use crate::{Eviction, Leader, Message, Registry, RegistryView, Safeguard, SingleLeader, Timer};
 
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     /// Restarts the timer after which the leader evicts `follower` from the in-sync set, if the
     /// settings evict silent followers.
     pub(crate) fn watch_follower(&mut self, follower: ReplicaId) {

@@ -4,7 +4,7 @@
 //! A leader counts its own disk towards a majority in the same way as it counts a follower. So a
 //! slow disk at the leader does not delay a write that enough followers have stored.
 
-use crate::machine::turn::Leading;
+use crate::machine::step_context::Leading;
 use crate::{AckRule, Replica, Safeguard, SingleLeader, Visibility};
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId, ReplicaSet, majority};
 

@@ -1,7 +1,7 @@
 //! Compacts the log into a snapshot, and sends a snapshot to a follower that needs entries which
 //! the leader has compacted.
 
-use crate::machine::turn::{Leading, Turn};
+use crate::machine::step_context::{Leading, StepContext};
 use crate::{Message, Replayed};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
@@ -28,7 +28,7 @@ impl Leading<'_> {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     pub(crate) fn ask_for_snapshot(&mut self, leader: ReplicaId) {
         self.reject_entries(leader, None);
     }
@@ -100,7 +100,7 @@ impl Turn<'_> {
     }
 }
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     /// Compacts the log: replaces applied entries by a snapshot, once there are enough of them and
     /// enough later entries have been applied. Only committed entries are compacted, because the
     /// others may still have to be truncated.

@@ -1,7 +1,7 @@
 //! Tracks the cluster time, the shared clock in which TTLs are measured. See [`Clocks`].
 
 use crate::machine::replay::Anchor;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{Replica, Role, Safeguard, SingleLeader};
 use holdfast_contract::protocol::Readings;
 use holdfast_contract::vocabulary::{Clocks, Timestamp};
@@ -27,13 +27,13 @@ impl SingleLeader {
     }
 }
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     pub(crate) fn clocks(&self) -> Clocks {
         self.policy.clocks_at(self.replica, self.now)
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Updates the offset between this replica's clock and the cluster time, the shared clock for
     /// TTLs. Leaders write timestamps to the log, and a replica sees each one with some delay. So
     /// the replica's cluster time is never ahead of the leader's, and no key expires early.

@@ -1,6 +1,6 @@
 //! Rewrites a request at the leader, so that replicas can apply it without reading a clock.
 
-use crate::machine::turn::Leading;
+use crate::machine::step_context::Leading;
 use crate::{Durable, Safeguard};
 use holdfast_contract::vocabulary::{Author, ClientId, Executed, Operation, Request, Token};
 

@@ -7,7 +7,7 @@ mod registry;
 use std::cmp::Ordering;
 
 use super::{Failover, Voting};
-use crate::machine::turn::{Leading, Turn};
+use crate::machine::step_context::{Leading, StepContext};
 use crate::{Message, Registry, Role};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
@@ -17,7 +17,7 @@ use holdfast_contract::vocabulary::{
 /// The controller appoints the leader, and announces each epoch.
 pub(super) struct Appointment;
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles the controller's announcement of its registry, which names the current epoch, leader
     /// and in-sync set.
     ///
@@ -59,9 +59,9 @@ impl Turn<'_> {
         let is_blank = self.keeps_no_data();
         match &self.replica.role {
             Role::Leader(leader) if registry.version > leader.registry.version => {
-                self.as_leader(|turn| {
-                    turn.leader.learn(registry);
-                    turn.advance_commit_index();
+                self.as_leader(|step| {
+                    step.leader.learn(registry);
+                    step.advance_commit_index();
                 });
             }
             // ignored: the leader already has this announcement, or a later one.
@@ -70,7 +70,7 @@ impl Turn<'_> {
                 if registry.leader == Some(self.me) && !is_blank =>
             {
                 self.become_leader(registry.in_sync);
-                self.as_leader(|turn| turn.leader.learn(registry));
+                self.as_leader(|step| step.leader.learn(registry));
             }
             Role::Follower | Role::Candidate(_) => self.replica.leader = registry.leader,
         }
@@ -91,35 +91,35 @@ impl Voting for Appointment {
     ///
     /// # Other settings
     /// - `election appointed`: `Suspect` is never armed, so no replica starts an election.
-    fn on_suspect(&self, _: &mut Turn<'_>) {}
+    fn on_suspect(&self, _: &mut StepContext<'_>) {}
 
     /// Part of rule 2.5.
-    fn on_request_vote(&self, _: &mut Turn<'_>, _: ReplicaId, _: (Epoch, u64), _: LogMark) {
+    fn on_request_vote(&self, _: &mut StepContext<'_>, _: ReplicaId, _: (Epoch, u64), _: LogMark) {
         // ignored: no replica is a candidate if leaders are appointed.
     }
 
     /// Part of rule 2.11.
-    fn on_newer_epoch(&self, _: &mut Turn<'_>, _: ReplicaId, _: Epoch) {
+    fn on_newer_epoch(&self, _: &mut StepContext<'_>, _: ReplicaId, _: Epoch) {
         // ignored: only the controller announces epochs.
     }
 
     /// Part of rule 2.6.
-    fn on_vote(&self, _: &mut Turn<'_>, _: ReplicaId, _: Epoch, _: bool) {
+    fn on_vote(&self, _: &mut StepContext<'_>, _: ReplicaId, _: Epoch, _: bool) {
         // ignored: no replica votes if leaders are appointed.
     }
 }
 
 impl Failover for Appointment {
-    fn has_election_timeout(&self, _: &Turn<'_>) -> bool {
+    fn has_election_timeout(&self, _: &StepContext<'_>) -> bool {
         false
     }
 
     /// Part of rule 1.2.
-    fn on_restart(&self, turn: &mut Turn<'_>) {
-        turn.register();
+    fn on_restart(&self, step: &mut StepContext<'_>) {
+        step.register();
     }
 
-    fn admit(&self, _: &mut Turn<'_>, _: ReplicaId, _: &Message) -> bool {
+    fn admit(&self, _: &mut StepContext<'_>, _: ReplicaId, _: &Message) -> bool {
         true
     }
 
@@ -140,7 +140,7 @@ impl Failover for Appointment {
         false
     }
 
-    fn may_stand_while_leaving(&self, _: &Turn<'_>) -> bool {
+    fn may_stand_while_leaving(&self, _: &StepContext<'_>) -> bool {
         false
     }
 

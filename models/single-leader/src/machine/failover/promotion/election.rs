@@ -4,7 +4,7 @@ use super::Promotion;
 use super::epochs::{next_epoch, owner};
 use crate::machine::failover::raft::election::is_up_to_date;
 use crate::machine::failover::{Failover, Voting};
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{Candidate, Election, FIRST_EPOCH, FIRST_LEADER, Message, Role, Safeguard, Timer};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
@@ -31,75 +31,75 @@ impl Voting for Promotion {
     ///   7.2).
     /// - `election fenced`: if the old leader is a member, a candidate sends it the epoch (rule
     ///   2.10) only after it has entered its new one. It sends none if it has just left epoch 1.
-    fn on_suspect(&self, turn: &mut Turn<'_>) {
-        if matches!(turn.replica.role, Role::Leader(_)) || !self.has_election_timeout(turn) {
+    fn on_suspect(&self, step: &mut StepContext<'_>) {
+        if matches!(step.replica.role, Role::Leader(_)) || !self.has_election_timeout(step) {
             // ignored: this replica has no election timeout.
             return;
         }
-        let (election, members) = (turn.policy.election, turn.replica.members);
-        if turn.is_outsider() || election == Election::Never && turn.me != FIRST_LEADER {
-            return turn.stand_aside();
+        let (election, members) = (step.policy.election, step.replica.members);
+        if step.is_outsider() || election == Election::Never && step.me != FIRST_LEADER {
+            return step.stand_aside();
         }
-        if !turn.may_vote() {
-            return turn.stand_later();
+        if !step.may_vote() {
+            return step.stand_later();
         }
-        if !turn.policy.sends_refusals() {
-            turn.spread_epoch(peers(turn));
-            turn.vote_for_itself(next_epoch(turn));
-            return turn.become_leader(members);
+        if !step.policy.sends_refusals() {
+            step.spread_epoch(peers(step));
+            step.vote_for_itself(next_epoch(step));
+            return step.become_leader(members);
         }
-        let unsuspected = turn.replica.leader.map_or(members, |it| members.without(it));
+        let unsuspected = step.replica.leader.map_or(members, |it| members.without(it));
         // The old leader may be the only one that can win, so it must not stay an epoch behind.
-        let is_late = election == Election::Fenced && turn.replica.durable.epoch > FIRST_EPOCH;
+        let is_late = election == Election::Fenced && step.replica.durable.epoch > FIRST_EPOCH;
         let told_later = if is_late { members.difference(unsuspected) } else { ReplicaSet::EMPTY };
-        turn.spread_epoch(unsuspected.union(told_later));
-        start_election(turn, unsuspected);
-        turn.spread_epoch(ReplicaSet::first(turn.policy.replicas).difference(told_later));
+        step.spread_epoch(unsuspected.union(told_later));
+        start_election(step, unsuspected);
+        step.spread_epoch(ReplicaSet::first(step.policy.replicas).difference(told_later));
     }
 
     /// Grants or refuses a vote. Part of rule 2.5.
     fn on_request_vote(
         &self,
-        turn: &mut Turn<'_>,
+        step: &mut StepContext<'_>,
         from: ReplicaId,
         (epoch, incarnation): (Epoch, u64),
         last: LogMark,
     ) {
-        let current = turn.replica.durable.epoch;
-        if epoch < current && turn.policy.sends_refusals() {
+        let current = step.replica.durable.epoch;
+        if epoch < current && step.policy.sends_refusals() {
             // Silence would let the candidate win, or leave it far behind a restored peer's epoch.
-            return turn.send(from, Message::NewerEpoch { epoch: current });
+            return step.send(from, Message::NewerEpoch { epoch: current });
         }
-        let may_answer = turn.may_vote() || abstains_in_recovery(turn);
-        if has_left(turn, from, last) || !may_answer || !turn.observe_epoch(epoch) {
+        let may_answer = step.may_vote() || abstains_in_recovery(step);
+        if has_left(step, from, last) || !may_answer || !step.observe_epoch(epoch) {
             // ignored: the candidate was removed, this replica may not vote at present, or the
             // candidate's epoch is over.
             return;
         }
-        let granted = grant_vote(turn, from, last);
-        if granted || turn.policy.sends_refusals() {
-            turn.send(from, Message::Vote { epoch, granted, incarnation });
+        let granted = grant_vote(step, from, last);
+        if granted || step.policy.sends_refusals() {
+            step.send(from, Message::Vote { epoch, granted, incarnation });
         }
     }
 
     /// Counts a vote. A single refusal ends the candidacy. Part of rule 2.6.
-    fn on_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, granted: bool) {
-        if !turn.observe_epoch(epoch) {
+    fn on_vote(&self, step: &mut StepContext<'_>, from: ReplicaId, epoch: Epoch, granted: bool) {
+        if !step.observe_epoch(epoch) {
             return;
         }
-        let Role::Candidate(candidate) = &mut turn.replica.role else { return };
+        let Role::Candidate(candidate) = &mut step.replica.role else { return };
         if granted {
             candidate.granted = candidate.granted.with(from);
-            count_votes(turn);
+            count_votes(step);
         } else {
-            turn.become_follower();
+            step.become_follower();
         }
     }
 
     /// Part of rule 2.11.
-    fn on_newer_epoch(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch) {
-        if peers(turn).contains(from) && turn.awaits_answers() {
-            turn.observe_epoch(epoch);
+    fn on_newer_epoch(&self, step: &mut StepContext<'_>, from: ReplicaId, epoch: Epoch) {
+        if peers(step).contains(from) && step.awaits_answers() {
+            step.observe_epoch(epoch);
         }
     }
 
@@ -109,80 +109,80 @@ impl Voting for Promotion {
     /// 1. The wait for votes is over, and no member has refused the candidate. Members that have
     ///    not answered count as unreachable. So the candidate has won, and continues as if it had a
     ///    majority of the votes (rule 2.6).
-    fn on_decide(&self, turn: &mut Turn<'_>) {
-        if matches!(turn.replica.role, Role::Candidate(_)) {
-            win(turn);
+    fn on_decide(&self, step: &mut StepContext<'_>) {
+        if matches!(step.replica.role, Role::Candidate(_)) {
+            win(step);
         }
     }
 }
 
 /// Asks the members in `electorate` for their votes.
-fn start_election(turn: &mut Turn<'_>, electorate: ReplicaSet) {
+fn start_election(step: &mut StepContext<'_>, electorate: ReplicaSet) {
     // The other members have to be drawn away from a leader that this member has removed.
-    let (members, leader) = (turn.replica.members, owner(turn.replica.durable.epoch));
-    let is_usurped = members.contains(turn.me) && !members.contains(leader);
-    if turn.policy.election != Election::BestReachable || is_usurped {
-        turn.vote_for_itself(next_epoch(turn));
+    let (members, leader) = (step.replica.members, owner(step.replica.durable.epoch));
+    let is_usurped = members.contains(step.me) && !members.contains(leader);
+    if step.policy.election != Election::BestReachable || is_usurped {
+        step.vote_for_itself(next_epoch(step));
     }
-    let granted = ReplicaSet::EMPTY.with(turn.me);
-    turn.replica.role = Role::Candidate(Candidate { electorate, granted });
-    let epoch = turn.replica.durable.epoch;
-    let last = turn.replica.durable.log.last_mark();
-    let incarnation = turn.replica.durable.incarnation;
-    for voter in electorate.without(turn.me).iter() {
-        turn.send(voter, Message::RequestVote { epoch, last, incarnation });
+    let granted = ReplicaSet::EMPTY.with(step.me);
+    step.replica.role = Role::Candidate(Candidate { electorate, granted });
+    let epoch = step.replica.durable.epoch;
+    let last = step.replica.durable.log.last_mark();
+    let incarnation = step.replica.durable.incarnation;
+    for voter in electorate.without(step.me).iter() {
+        step.send(voter, Message::RequestVote { epoch, last, incarnation });
     }
-    turn.effects.arm.push(Timer::Suspect);
-    if turn.policy.election == Election::BestReachable {
-        turn.effects.arm.push(Timer::Decide);
+    step.effects.arm.push(Timer::Suspect);
+    if step.policy.election == Election::BestReachable {
+        step.effects.arm.push(Timer::Decide);
     }
-    count_votes(turn);
+    count_votes(step);
 }
 
-fn count_votes(turn: &mut Turn<'_>) {
-    if let Role::Candidate(Candidate { electorate, granted }) = turn.replica.role
+fn count_votes(step: &mut StepContext<'_>) {
+    if let Role::Candidate(Candidate { electorate, granted }) = step.replica.role
         && electorate.is_subset(granted)
     {
-        win(turn);
+        win(step);
     }
 }
 
-fn win(turn: &mut Turn<'_>) {
+fn win(step: &mut StepContext<'_>) {
     // A candidate that stays in its leader's epoch may have been told of a loss since it stood.
-    if turn.withholds_during_recovery(Safeguard::NoVoteInDoubt) {
-        return turn.become_follower();
+    if step.withholds_during_recovery(Safeguard::NoVoteInDoubt) {
+        return step.become_follower();
     }
-    if turn.policy.election == Election::BestReachable {
-        turn.vote_for_itself(next_epoch(turn));
+    if step.policy.election == Election::BestReachable {
+        step.vote_for_itself(next_epoch(step));
     }
-    turn.become_leader(turn.replica.members);
+    step.become_leader(step.replica.members);
 }
 
 /// Votes for `candidate` if the election rules allow that, and returns whether it did.
-fn grant_vote(turn: &mut Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
-    let accepts = abstains(turn) || abstains_in_recovery(turn) || is_up_to_date(turn, last);
-    if turn.policy.election == Election::BestReachable {
+fn grant_vote(step: &mut StepContext<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+    let accepts = abstains(step) || abstains_in_recovery(step) || is_up_to_date(step, last);
+    if step.policy.election == Election::BestReachable {
         // With this setting, a vote only compares logs, and commits the voter to nothing.
         return accepts;
     }
-    let vote = turn.replica.durable.vote;
+    let vote = step.replica.durable.vote;
     let is_free =
-        vote.is_none_or(|voted| voted == candidate) || !turn.policy.has(Safeguard::OneVoteAnEpoch);
-    let granted = is_free && matches!(turn.replica.role, Role::Follower) && accepts;
+        vote.is_none_or(|voted| voted == candidate) || !step.policy.has(Safeguard::OneVoteAnEpoch);
+    let granted = is_free && matches!(step.replica.role, Role::Follower) && accepts;
     if granted && vote != Some(candidate) {
-        turn.replica.durable.vote = Some(candidate);
-        turn.persist(SyncPolicy::BeforeRelease);
+        step.replica.durable.vote = Some(candidate);
+        step.persist(SyncPolicy::BeforeRelease);
     }
     granted
 }
 
 /// Whether `candidate` appears to have been removed (rule 2.9). With `election best-reachable`, a
 /// candidate wins unless it is refused, so ignoring it would help it to win.
-fn has_left(turn: &Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
-    turn.policy.has(Safeguard::HeardLeaderKept)
-        && turn.policy.election != Election::BestReachable
-        && !peers(turn).contains(candidate)
-        && last < turn.replica.durable.log.last_mark()
+fn has_left(step: &StepContext<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+    step.policy.has(Safeguard::HeardLeaderKept)
+        && step.policy.election != Election::BestReachable
+        && !peers(step).contains(candidate)
+        && last < step.replica.durable.log.last_mark()
 }
 
 /// Whether this replica takes every log as up to date.
@@ -191,8 +191,8 @@ fn has_left(turn: &Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
 /// - `election best-reachable`, `election fenced`: with `ack async` or `ack all`, a replica
 ///   that is not in `members` takes every log as up to date. It starts no election, so its
 ///   longer log would leave the cluster without a leader. No acknowledgement rests on it alone.
-fn abstains(turn: &Turn<'_>) -> bool {
-    turn.policy.has_impostors() && !turn.policy.leaver_has_a_veto() && turn.is_outsider()
+fn abstains(step: &StepContext<'_>) -> bool {
+    step.policy.has_impostors() && !step.policy.leaver_has_a_veto() && step.is_outsider()
 }
 
 /// Whether this replica is recovering, and its vote would say no more than its silence.
@@ -201,8 +201,8 @@ fn abstains(turn: &Turn<'_>) -> bool {
 /// - `election best-reachable`: a recovering replica (rule 6.7) takes every log as up to date, and
 ///   answers. The candidate would otherwise wait for `Decide`, and lose whenever the replica
 ///   spreads its epoch in the meantime. A candidate that has begun to recover does not win.
-fn abstains_in_recovery(turn: &Turn<'_>) -> bool {
-    turn.policy.election == Election::BestReachable && turn.replica.doubt.is_some()
+fn abstains_in_recovery(step: &StepContext<'_>) -> bool {
+    step.policy.election == Election::BestReachable && step.replica.doubt.is_some()
 }
 
 /// Whether the log ends with an entry of the only member. That member commits alone, so it may
@@ -212,12 +212,12 @@ fn abstains_in_recovery(turn: &Turn<'_>) -> bool {
 /// - `election best-reachable`, `election fenced`: with `ack majority`, a replica that is not
 ///   in `members` starts no election (rule 5.4) if there is only one member, and that member
 ///   owns the epoch of the last log entry. Its removal is then committed.
-pub(super) fn follows_the_only_member(turn: &Turn<'_>) -> bool {
-    let author = owner(turn.replica.durable.log.last_mark().epoch);
-    turn.policy.commits_by_majority() && turn.replica.members == ReplicaSet::EMPTY.with(author)
+pub(super) fn follows_the_only_member(step: &StepContext<'_>) -> bool {
+    let author = owner(step.replica.durable.log.last_mark().epoch);
+    step.policy.commits_by_majority() && step.replica.members == ReplicaSet::EMPTY.with(author)
 }
 
 /// The replicas to which this one sends entries or vote requests.
-fn peers(turn: &Turn<'_>) -> ReplicaSet {
-    turn.others().union(turn.learners())
+fn peers(step: &StepContext<'_>) -> ReplicaSet {
+    step.others().union(step.learners())
 }

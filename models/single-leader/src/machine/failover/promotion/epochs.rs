@@ -1,7 +1,7 @@
 //! Gives each epoch to one replica, like a ballot in Paxos.
 
 use crate::FIRST_EPOCH;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 
 /// The number of epochs in which each possible replica has one turn. The size of the cluster would
@@ -30,12 +30,12 @@ pub(super) const fn owner(epoch: Epoch) -> ReplicaId {
 ///   (see rule 1.2) and is not 0, the replica uses only the epochs that equal
 ///   `r + 241 + 256 × incarnation` modulo 2²⁴. Any other replica skips the epochs that equal
 ///   `r + 241` modulo 256.
-pub(super) fn next_epoch(turn: &Turn<'_>) -> Epoch {
-    let durable = &turn.replica.durable;
-    let (own, next) = (FIRST_EPOCH.0 + u64::from(turn.me.0), durable.epoch.next().0);
+pub(super) fn next_epoch(step: &StepContext<'_>) -> Epoch {
+    let durable = &step.replica.durable;
+    let (own, next) = (FIRST_EPOCH.0 + u64::from(step.me.0), durable.epoch.next().0);
     let first = |rest: u64, period| next.saturating_add((rest + period - next % period) % period);
     let (reserved, incarnation) = (own + BLOCK - ROUND, durable.incarnation);
-    Epoch(if incarnation > 0 && !turn.policy.may_forget() {
+    Epoch(if incarnation > 0 && !step.policy.may_forget() {
         first(reserved + incarnation % INCARNATIONS * BLOCK, INCARNATIONS * BLOCK)
     } else if first(own, ROUND) == first(reserved, BLOCK) {
         first(own, ROUND).saturating_add(ROUND)

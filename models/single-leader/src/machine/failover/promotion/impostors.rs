@@ -2,7 +2,7 @@
 
 use super::Promotion;
 use crate::machine::failover::Voting;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{Election, Message, Role};
 use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId, ReplicaSet};
 
@@ -11,26 +11,26 @@ use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, Repli
 /// It may have been removed without learning of it. Or it may have joined while this replica
 /// was lagging, and then it has committed entries that this replica lacks. With `ack all`, a
 /// removed replica commits nothing, so every member refuses it.
-pub(super) fn is_impostor(turn: &Turn<'_>, leader: ReplicaId, message: &Message) -> bool {
-    let (members, durable) = (turn.replica.members, &turn.replica.durable);
-    let is_suspect = turn.policy.has_impostors() && !members.contains(leader);
+pub(super) fn is_impostor(step: &StepContext<'_>, leader: ReplicaId, message: &Message) -> bool {
+    let (members, durable) = (step.replica.members, &step.replica.durable);
+    let is_suspect = step.policy.has_impostors() && !members.contains(leader);
     let Some((epoch, commit)) = message.leadership().filter(|_| is_suspect) else {
         return false;
     };
     let (log, only) = (&durable.log, ReplicaSet::EMPTY.with(leader));
     let is_behind = commit <= log.last_position();
-    if members.contains(turn.me) {
+    if members.contains(step.me) {
         // A leader goes on leading until its own removal is committed.
-        let is_followed = (turn.replica.leader, durable.epoch) == (Some(leader), epoch);
+        let is_followed = (step.replica.leader, durable.epoch) == (Some(leader), epoch);
         let is_removed = || log.iter().any(|(_, it)| it.command.members_after(only).is_empty());
-        return !is_followed && (is_behind || !turn.policy.waits_for_all() && is_removed());
+        return !is_followed && (is_behind || !step.policy.waits_for_all() && is_removed());
     }
     // An outsider has missed the changes since it left, and may be about to join again. A
     // leader that was added since has the earlier changes, which an impostor would overwrite.
     // Where a new leader may lack committed entries, it may have overwritten them rightly.
-    let keeps_commits = turn.policy.waits_for_all()
-        || turn.policy.election == Election::Fenced && !turn.policy.commits_alone();
-    let last_change = turn.replica.last_change();
+    let keeps_commits = step.policy.waits_for_all()
+        || step.policy.election == Election::Fenced && !step.policy.commits_alone();
+    let last_change = step.replica.last_change();
     let mut marks = message.marks().into_iter().take_while(|it| it.position <= last_change);
     let conflicts = marks.any(|it| log.agrees_with(it) == Some(false));
     keeps_commits && is_behind && conflicts
@@ -55,15 +55,15 @@ pub(super) fn is_impostor(turn: &Turn<'_>, leader: ReplicaId, message: &Message)
 ///   replicates once to a follower that it removes, and a replica that is not in `members`
 ///   starts no election. With `ack k=N` or `ack majority`, its vote can block the election of
 ///   any other replica, so it does start one until its removal is committed (rule 5.4).
-pub(super) fn on_impostor(turn: &mut Turn<'_>, impostor: ReplicaId, epoch: Epoch) {
-    if !matches!(turn.replica.role, Role::Leader(_)) {
+pub(super) fn on_impostor(step: &mut StepContext<'_>, impostor: ReplicaId, epoch: Epoch) {
+    if !matches!(step.replica.role, Role::Leader(_)) {
         // ignored: only a leader can send the impostor the entry that has removed it.
         return;
     }
-    if turn.observe_epoch(epoch) {
-        Promotion.on_suspect(turn);
+    if step.observe_epoch(epoch) {
+        Promotion.on_suspect(step);
     } else {
-        turn.as_leader(|turn| turn.send_entries(impostor));
+        step.as_leader(|step| step.send_entries(impostor));
     }
 }
 

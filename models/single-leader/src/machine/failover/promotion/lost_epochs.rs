@@ -5,7 +5,7 @@
 //! `Append` has a later epoch, and would overwrite them.
 
 use crate::Message;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use holdfast_contract::vocabulary::{ClientId, Command, ReplicaId};
 
 /// Whether `leader` sent `message` before a recovery of which this replica's log has the entry.
@@ -15,13 +15,17 @@ use holdfast_contract::vocabulary::{ClientId, Command, ReplicaId};
 ///   without adopting its epoch, if its log has a recovery entry of the sender (rule 6.3) whose
 ///   nonce is greater than `m.incarnation`. A leader treats the sender like a non-member, in case
 ///   it still leads, for example in a cluster that was restored from one backup.
-pub(super) fn is_from_a_lost_disk(turn: &Turn<'_>, leader: ReplicaId, message: &Message) -> bool {
+pub(super) fn is_from_a_lost_disk(
+    step: &StepContext<'_>,
+    leader: ReplicaId,
+    message: &Message,
+) -> bool {
     let (Message::Append { epoch, incarnation, .. } | Message::Snapshot { epoch, incarnation, .. }) =
         *message
     else {
         return false;
     };
-    let (replica, owner) = (&*turn.replica, ClientId::of(leader));
+    let (replica, owner) = (&*step.replica, ClientId::of(leader));
     // The log can be long, and needs no search once it ends with this leader's entries.
     if replica.durable.log.last_mark().epoch == epoch {
         return false;

@@ -11,7 +11,7 @@ mod impostors;
 mod lost_epochs;
 
 use super::Failover;
-use crate::machine::turn::{Leading, Turn};
+use crate::machine::step_context::{Leading, StepContext};
 use crate::{AckTimeout, Durable, Election, FIRST_EPOCH, FIRST_LEADER, Message};
 use epochs::owner;
 use holdfast_contract::vocabulary::{LogPosition, Operation, ReplicaId, ReplicaSet};
@@ -20,9 +20,9 @@ use holdfast_contract::vocabulary::{LogPosition, Operation, ReplicaId, ReplicaSe
 pub(super) struct Promotion;
 
 impl Failover for Promotion {
-    fn has_election_timeout(&self, turn: &Turn<'_>) -> bool {
-        let may_lead = turn.policy.election != Election::Never || turn.me == FIRST_LEADER;
-        may_lead || turn.replica.durable.epoch > FIRST_EPOCH
+    fn has_election_timeout(&self, step: &StepContext<'_>) -> bool {
+        let may_lead = step.policy.election != Election::Never || step.me == FIRST_LEADER;
+        may_lead || step.replica.durable.epoch > FIRST_EPOCH
     }
 
     /// A leader resumes its epoch, because the other replicas may not have detected its crash.
@@ -32,30 +32,30 @@ impl Failover for Promotion {
     ///   1.2), a replica that was the leader of its epoch becomes leader of that epoch again (rule
     ///   2.7), unless its disk is known to have lost data. It treats the end of its log as the
     ///   start of its epoch: `epoch_start := last_position`.
-    fn on_restart(&self, turn: &mut Turn<'_>) {
-        let is_recovering = turn.replica.doubt.is_some();
-        if turn.policy.election == Election::Fenced || is_recovering || !has_led(turn) {
-            return turn.become_follower();
+    fn on_restart(&self, step: &mut StepContext<'_>) {
+        let is_recovering = step.replica.doubt.is_some();
+        if step.policy.election == Election::Fenced || is_recovering || !has_led(step) {
+            return step.become_follower();
         }
         // Before the crash, this leader may have committed any entry of its log.
-        let epoch_start = turn.replica.durable.log.last_position();
-        turn.replica.leader = Some(turn.me);
-        turn.begin_leading(epoch_start, turn.replica.members);
-        turn.as_leader(|turn| turn.advance_commit_index());
-        if turn.policy.ack_timeout == AckTimeout::Expose {
+        let epoch_start = step.replica.durable.log.last_position();
+        step.replica.leader = Some(step.me);
+        step.begin_leading(epoch_start, step.replica.members);
+        step.as_leader(|step| step.advance_commit_index());
+        if step.policy.ack_timeout == AckTimeout::Expose {
             // As in PostgreSQL, a restart makes the writes visible that were still waiting for
             // acknowledgements.
-            turn.apply_up_to(epoch_start);
+            step.apply_up_to(epoch_start);
         }
     }
 
-    fn admit(&self, turn: &mut Turn<'_>, from: ReplicaId, message: &Message) -> bool {
+    fn admit(&self, step: &mut StepContext<'_>, from: ReplicaId, message: &Message) -> bool {
         match message.leadership() {
             Some((epoch, _))
-                if impostors::is_impostor(turn, from, message)
-                    || lost_epochs::is_from_a_lost_disk(turn, from, message) =>
+                if impostors::is_impostor(step, from, message)
+                    || lost_epochs::is_from_a_lost_disk(step, from, message) =>
             {
-                impostors::on_impostor(turn, from, epoch);
+                impostors::on_impostor(step, from, epoch);
                 false
             }
             Some(_) | None => true,
@@ -68,15 +68,15 @@ impl Failover for Promotion {
     /// - `election anyone`, `election best-reachable`, `election fenced`: the leader commits
     ///   nothing while an entry after p removes a replica. That replica no longer counts, but could
     ///   still take over, because the followers do not know of its removal yet.
-    fn may_commit(&self, turn: &Leading<'_>, position: LogPosition) -> bool {
+    fn may_commit(&self, step: &Leading<'_>, position: LogPosition) -> bool {
         let all = ReplicaSet::first(ReplicaSet::CAPACITY);
-        let mut later = turn.replica.commands_after(position.max(turn.replica.commit_position));
-        !turn.policy.has_impostors() || later.all(|it| it.members_after(all) == all)
+        let mut later = step.replica.commands_after(position.max(step.replica.commit_position));
+        !step.policy.has_impostors() || later.all(|it| it.members_after(all) == all)
     }
 
     /// A leader that no replica may replace cannot be removed.
-    fn supports_change(&self, turn: &Leading<'_>, change: &Operation) -> bool {
-        turn.policy.election != Election::Never || *change != Operation::RemoveReplica(turn.me)
+    fn supports_change(&self, step: &Leading<'_>, change: &Operation) -> bool {
+        step.policy.election != Election::Never || *change != Operation::RemoveReplica(step.me)
     }
 
     /// A leader removes itself only once another member knows that it is one. Otherwise no replica
@@ -87,9 +87,9 @@ impl Failover for Promotion {
     ///   removal with `ChangeUnderWay` (step 3 of rule 5.3) until the `matched` of another member
     ///   reaches the last membership change, or else the base. If `compact-keeping` is less than
     ///   the writes of one round trip, that can take until the writes pause.
-    fn may_change(&self, turn: &Leading<'_>, change: &Operation) -> bool {
-        let is_informed = |id| turn.leader.matched(id) >= turn.replica.last_change();
-        *change != Operation::RemoveReplica(turn.me) || turn.others().iter().any(is_informed)
+    fn may_change(&self, step: &Leading<'_>, change: &Operation) -> bool {
+        let is_informed = |id| step.leader.matched(id) >= step.replica.last_change();
+        *change != Operation::RemoveReplica(step.me) || step.others().iter().any(is_informed)
     }
 
     /// Whether `member` has followed this leader, as a member that has removed it would not.
@@ -101,10 +101,10 @@ impl Failover for Promotion {
     ///   `Unavailable` (step 4 of rule 5.3) until that member's `matched` reaches `epoch_start`,
     ///   unless the removal is forced. This is not needed with `ack all`, nor with
     ///   `election fenced` if a leader never commits alone.
-    fn may_remove(&self, turn: &Leading<'_>, member: ReplicaId) -> bool {
-        !turn.policy.may_split()
-            || !turn.others().contains(member)
-            || turn.leader.matched(member) >= turn.leader.epoch_start
+    fn may_remove(&self, step: &Leading<'_>, member: ReplicaId) -> bool {
+        !step.policy.may_split()
+            || !step.others().contains(member)
+            || step.leader.matched(member) >= step.leader.epoch_start
     }
 
     /// Whether `joiner` can no longer take over without an acknowledged write.
@@ -115,16 +115,16 @@ impl Failover for Promotion {
     ///   acknowledged writes. So whatever `joining` is, it stays a learner (step 2 of rule 5.3)
     ///   until its `matched` reaches the base, the last membership change and `epoch_start`.
     /// - `ack majority`: the same applies to the second member, because a majority of two is both.
-    fn may_join(&self, turn: &Leading<'_>, joiner: ReplicaId) -> bool {
-        let is_pair = turn.policy.commits_by_majority() && turn.replica.members.len() == 1;
-        let may_usurp = turn.policy.has_impostors() && (turn.policy.waits_for_all() || is_pair);
-        let needed = || turn.replica.last_change().max(turn.leader.epoch_start);
-        !may_usurp || turn.leader.matched(joiner) >= needed()
+    fn may_join(&self, step: &Leading<'_>, joiner: ReplicaId) -> bool {
+        let is_pair = step.policy.commits_by_majority() && step.replica.members.len() == 1;
+        let may_usurp = step.policy.has_impostors() && (step.policy.waits_for_all() || is_pair);
+        let needed = || step.replica.last_change().max(step.leader.epoch_start);
+        !may_usurp || step.leader.matched(joiner) >= needed()
     }
 
     /// Only if its vote could keep the others from electing a leader.
-    fn may_stand_while_leaving(&self, turn: &Turn<'_>) -> bool {
-        turn.policy.leaver_has_a_veto() && !election::follows_the_only_member(turn)
+    fn may_stand_while_leaving(&self, step: &StepContext<'_>) -> bool {
+        step.policy.leaver_has_a_veto() && !election::follows_the_only_member(step)
     }
 
     /// A removed follower would otherwise promote itself when the heartbeats end.
@@ -137,10 +137,10 @@ impl Failover for Promotion {
 /// enough, because it is saved before the replica leads, so its log must end with an entry of
 /// that epoch. The cluster's first leader is the exception, since it appends no entry when it
 /// starts. Earlier releases let any replica lead any epoch, so the owner is checked, too.
-fn has_led(turn: &Turn<'_>) -> bool {
-    let Durable { epoch, vote, log, .. } = &turn.replica.durable;
-    let is_first = (*epoch, turn.me) == (FIRST_EPOCH, FIRST_LEADER);
-    *vote == Some(turn.me)
-        && owner(*epoch) == turn.me
+fn has_led(step: &StepContext<'_>) -> bool {
+    let Durable { epoch, vote, log, .. } = &step.replica.durable;
+    let is_first = (*epoch, step.me) == (FIRST_EPOCH, FIRST_LEADER);
+    *vote == Some(step.me)
+        && owner(*epoch) == step.me
         && (is_first || log.last_mark().epoch == *epoch)
 }

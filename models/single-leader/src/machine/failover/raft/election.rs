@@ -3,7 +3,7 @@
 
 use super::Raft;
 use crate::machine::failover::Voting;
-use crate::machine::turn::Turn;
+use crate::machine::step_context::StepContext;
 use crate::{Candidate, Election, Message, Role, Safeguard, Timer};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
@@ -23,22 +23,22 @@ impl Voting for Raft {
     /// - `election majority`: there is no pre-vote and no check-quorum. The election timeout (rule
     ///   2.1) starts an election at once (rule 2.4). A follower's `contact` stays empty, and
     ///   `CheckQuorum` is never armed. Instead, each heartbeat (rule 3.9) clears `heard`.
-    fn on_suspect(&self, turn: &mut Turn<'_>) {
-        if matches!(turn.replica.role, Role::Leader(_)) {
+    fn on_suspect(&self, step: &mut StepContext<'_>) {
+        if matches!(step.replica.role, Role::Leader(_)) {
             // ignored: a leader has no election timeout.
             return;
         }
-        if turn.is_outsider() || turn.keeps_no_data() {
-            return turn.stand_aside();
+        if step.is_outsider() || step.keeps_no_data() {
+            return step.stand_aside();
         }
-        if !turn.may_vote() {
-            return turn.stand_later();
+        if !step.may_vote() {
+            return step.stand_later();
         }
-        turn.spread_epoch(peers(turn));
-        if turn.policy.election == Election::PreVote {
-            turn.ask_for_pre_votes();
+        step.spread_epoch(peers(step));
+        if step.policy.election == Election::PreVote {
+            step.ask_for_pre_votes();
         } else {
-            start_election(turn);
+            start_election(step);
         }
     }
 
@@ -54,26 +54,26 @@ impl Voting for Raft {
     ///    restarted when this replica adopted the candidate's epoch.
     fn on_request_vote(
         &self,
-        turn: &mut Turn<'_>,
+        step: &mut StepContext<'_>,
         from: ReplicaId,
         (epoch, incarnation): (Epoch, u64),
         last: LogMark,
     ) {
-        if has_left(turn, from, last) || !turn.may_vote() || !turn.observe_epoch(epoch) {
+        if has_left(step, from, last) || !step.may_vote() || !step.observe_epoch(epoch) {
             // ignored: the candidate was removed, this replica may not vote at present, or the
             // candidate's epoch is over.
             return;
         }
-        let vote = turn.replica.durable.vote;
+        let vote = step.replica.durable.vote;
         let is_free =
-            vote.is_none_or(|voted| voted == from) || !turn.policy.has(Safeguard::OneVoteAnEpoch);
-        let follows = matches!(turn.replica.role, Role::Follower);
-        if is_free && follows && is_up_to_date(turn, last) {
+            vote.is_none_or(|voted| voted == from) || !step.policy.has(Safeguard::OneVoteAnEpoch);
+        let follows = matches!(step.replica.role, Role::Follower);
+        if is_free && follows && is_up_to_date(step, last) {
             if vote != Some(from) {
-                turn.replica.durable.vote = Some(from);
-                turn.persist(SyncPolicy::BeforeRelease);
+                step.replica.durable.vote = Some(from);
+                step.persist(SyncPolicy::BeforeRelease);
             }
-            turn.send(from, Message::Vote { epoch, granted: true, incarnation });
+            step.send(from, Message::Vote { epoch, granted: true, incarnation });
         }
     }
 
@@ -87,20 +87,20 @@ impl Voting for Raft {
     ///    and *append* `NewEpoch` as the first entry of the epoch
     ///    (`epoch_start := last_position + 1`). Committing that entry also commits all entries of
     ///    earlier epochs.
-    fn on_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, granted: bool) {
-        if !turn.observe_epoch(epoch) {
+    fn on_vote(&self, step: &mut StepContext<'_>, from: ReplicaId, epoch: Epoch, granted: bool) {
+        if !step.observe_epoch(epoch) {
             return;
         }
-        if granted && let Role::Candidate(candidate) = &mut turn.replica.role {
+        if granted && let Role::Candidate(candidate) = &mut step.replica.role {
             candidate.granted = candidate.granted.with(from);
-            count_votes(turn);
+            count_votes(step);
         }
     }
 
     /// Part of rule 2.11.
-    fn on_newer_epoch(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch) {
-        if peers(turn).contains(from) && turn.awaits_answers() {
-            turn.observe_epoch(epoch);
+    fn on_newer_epoch(&self, step: &mut StepContext<'_>, from: ReplicaId, epoch: Epoch) {
+        if peers(step).contains(from) && step.awaits_answers() {
+            step.observe_epoch(epoch);
         }
     }
 }
@@ -113,36 +113,36 @@ impl Voting for Raft {
 /// 2. Send `RequestVote` to the other members, and arm `Suspect`.
 /// 3. If this replica is the only member, its own vote is a majority. It becomes leader at
 ///    once, in the same way as a candidate that receives the deciding `Vote`.
-pub(super) fn start_election(turn: &mut Turn<'_>) {
-    let epoch = turn.replica.durable.epoch.next();
-    turn.vote_for_itself(epoch);
-    let (electorate, granted) = (turn.voters(), ReplicaSet::EMPTY.with(turn.me));
-    turn.replica.role = Role::Candidate(Candidate { electorate, granted });
-    let last = turn.replica.durable.log.last_mark();
-    let incarnation = turn.replica.durable.incarnation;
-    for voter in electorate.union(leaving(turn)).without(turn.me).iter() {
-        turn.send(voter, Message::RequestVote { epoch, last, incarnation });
+pub(super) fn start_election(step: &mut StepContext<'_>) {
+    let epoch = step.replica.durable.epoch.next();
+    step.vote_for_itself(epoch);
+    let (electorate, granted) = (step.voters(), ReplicaSet::EMPTY.with(step.me));
+    step.replica.role = Role::Candidate(Candidate { electorate, granted });
+    let last = step.replica.durable.log.last_mark();
+    let incarnation = step.replica.durable.incarnation;
+    for voter in electorate.union(leaving(step)).without(step.me).iter() {
+        step.send(voter, Message::RequestVote { epoch, last, incarnation });
     }
-    turn.effects.arm.push(Timer::Suspect);
-    count_votes(turn);
+    step.effects.arm.push(Timer::Suspect);
+    count_votes(step);
 }
 
-fn count_votes(turn: &mut Turn<'_>) {
-    if let Role::Candidate(Candidate { granted, .. }) = turn.replica.role
-        && turn.can_decide(granted)
+fn count_votes(step: &mut StepContext<'_>) {
+    if let Role::Candidate(Candidate { granted, .. }) = step.replica.role
+        && step.can_decide(granted)
     {
-        turn.become_leader(turn.replica.members);
+        step.become_leader(step.replica.members);
     }
 }
 
 /// Whether a log that ends at `last` (an epoch and a position) is at least as up to date as
 /// this replica's log. The later last epoch wins, and if the epochs are equal, the longer log
 /// wins (Raft, §5.4.1).
-pub(crate) fn is_up_to_date(turn: &Turn<'_>, last: LogMark) -> bool {
-    let own = turn.replica.durable.log.last_mark();
-    if !turn.policy.has(Safeguard::BehindLogsRefused) {
+pub(crate) fn is_up_to_date(step: &StepContext<'_>, last: LogMark) -> bool {
+    let own = step.replica.durable.log.last_mark();
+    if !step.policy.has(Safeguard::BehindLogsRefused) {
         true
-    } else if turn.policy.has(Safeguard::EpochsComparedFirst) {
+    } else if step.policy.has(Safeguard::EpochsComparedFirst) {
         last >= own
     } else {
         last.position >= own.position
@@ -163,22 +163,22 @@ pub(crate) fn is_up_to_date(turn: &Turn<'_>, last: LogMark) -> bool {
 /// # Other settings
 /// - `witnesses`: a witness does not know who the members are, so it applies rule 2.9 to every
 ///   candidate.
-fn has_left(turn: &Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
-    let stands = matches!(turn.replica.role, Role::Candidate(_));
-    turn.policy.has(Safeguard::HeardLeaderKept)
-        && (turn.keeps_no_data() || !turn.others().union(turn.learners()).contains(candidate))
-        && last < turn.replica.durable.log.last_mark()
-        && !(stands && leaving(turn).contains(candidate))
+fn has_left(step: &StepContext<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+    let stands = matches!(step.replica.role, Role::Candidate(_));
+    step.policy.has(Safeguard::HeardLeaderKept)
+        && (step.keeps_no_data() || !step.others().union(step.learners()).contains(candidate))
+        && last < step.replica.durable.log.last_mark()
+        && !(stands && leaving(step).contains(candidate))
 }
 
 /// The replicas whose removal is not yet committed. Their votes do not count, but they still
 /// get vote requests, so that they learn the current epoch. One of them may be the only replica
 /// that can win, and its requests would be ignored while its epoch is behind.
-pub(super) fn leaving(turn: &Turn<'_>) -> ReplicaSet {
-    turn.replica.awaiting_removal()
+pub(super) fn leaving(step: &StepContext<'_>) -> ReplicaSet {
+    step.replica.awaiting_removal()
 }
 
 /// The replicas to which this one sends entries or vote requests.
-fn peers(turn: &Turn<'_>) -> ReplicaSet {
-    turn.others().union(leaving(turn)).union(turn.learners())
+fn peers(step: &StepContext<'_>) -> ReplicaSet {
+    step.others().union(leaving(step)).union(step.learners())
 }

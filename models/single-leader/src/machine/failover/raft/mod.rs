@@ -7,24 +7,24 @@ mod transfer;
 
 use super::Failover;
 use crate::Message;
-use crate::machine::turn::{Leading, Turn};
+use crate::machine::step_context::{Leading, StepContext};
 use holdfast_contract::vocabulary::{LogPosition, Operation, ReplicaId, ReplicaSet};
 
 /// A majority of the members elects the leader.
 pub(super) struct Raft;
 
 impl Failover for Raft {
-    fn has_election_timeout(&self, _: &Turn<'_>) -> bool {
+    fn has_election_timeout(&self, _: &StepContext<'_>) -> bool {
         true
     }
 
     /// Part of rule 1.2.
-    fn on_restart(&self, turn: &mut Turn<'_>) {
-        turn.become_follower();
+    fn on_restart(&self, step: &mut StepContext<'_>) {
+        step.become_follower();
     }
 
     /// A leader has won a majority, even if this replica does not know it as a member.
-    fn admit(&self, _: &mut Turn<'_>, _: ReplicaId, _: &Message) -> bool {
+    fn admit(&self, _: &mut StepContext<'_>, _: ReplicaId, _: &Message) -> bool {
         true
     }
 
@@ -37,8 +37,8 @@ impl Failover for Raft {
     }
 
     /// Only a leader that commits without a majority can be ahead of it.
-    fn may_change(&self, turn: &Leading<'_>, _: &Operation) -> bool {
-        !turn.is_ahead_of_majority()
+    fn may_change(&self, step: &Leading<'_>, _: &Operation) -> bool {
+        !step.is_ahead_of_majority()
     }
 
     /// A member whose log is behind wins no election.
@@ -47,7 +47,7 @@ impl Failover for Raft {
     }
 
     /// It may be the only replica that can commit its removal.
-    fn may_stand_while_leaving(&self, _: &Turn<'_>) -> bool {
+    fn may_stand_while_leaving(&self, _: &StepContext<'_>) -> bool {
         true
     }
 

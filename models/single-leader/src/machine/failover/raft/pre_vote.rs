@@ -8,11 +8,11 @@
 //! should be used without the other.
 
 use super::election::{is_up_to_date, leaving, start_election};
-use crate::machine::turn::{Leading, Turn};
+use crate::machine::step_context::{Leading, StepContext};
 use crate::{Contact, Election, Message, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Records that this replica has heard from the leader of its epoch, so that it refuses
     /// pre-votes.
     pub(crate) fn hear_leader(&mut self) {

@@ -8,11 +8,11 @@
 //! election, but is safe.
 
 use super::election::start_election;
-use crate::machine::turn::{Leading, Turn};
+use crate::machine::step_context::{Leading, StepContext};
 use crate::{Message, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId};
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     /// Arms the `HandOver` timer for `follower`, so that the leader can transfer leadership to that
     /// follower when it shuts down.
     pub(crate) fn may_hand_over(&mut self, follower: ReplicaId) {
@@ -53,7 +53,7 @@ impl Leading<'_> {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Handles the leader's request that this replica take over.
     ///
     /// # Rule 6.6: On message `TakeOver`

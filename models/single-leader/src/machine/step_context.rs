@@ -1,5 +1,6 @@
-//! Defines `Turn`, the context in which a replica handles one input. It has the operations that all
-//! handlers share: changing the epoch or the role, appending, persisting, sending and replying.
+//! Defines `StepContext`, the context in which a replica handles one input. It has the operations
+//! that all handlers share: changing the epoch or the role, appending, persisting, sending and
+//! replying.
 //!
 //! The handlers of a leader are methods of a separate type, `Leading`, which holds the leader's
 //! state while one input is handled. So the role is tested only once, and these handlers cannot
@@ -19,7 +20,7 @@ use holdfast_contract::vocabulary::{
 
 /// The context in which one replica handles one input. `L` is the leader's state in handlers that
 /// only a leader runs, and `()` in all other handlers.
-pub(crate) struct Turn<'a, L = ()> {
+pub(crate) struct StepContext<'a, L = ()> {
     pub(crate) policy: &'a SingleLeader,
     pub(crate) me: ReplicaId,
     pub(crate) now: Readings,
@@ -30,9 +31,9 @@ pub(crate) struct Turn<'a, L = ()> {
 
 /// The context in which a leader handles one input. The leader's state is moved out of
 /// `replica.role` into `leader` for that time, so a handler must not read `replica.role`.
-pub(crate) type Leading<'a> = Turn<'a, &'a mut Leader>;
+pub(crate) type Leading<'a> = StepContext<'a, &'a mut Leader>;
 
-impl<'a> Turn<'a> {
+impl<'a> StepContext<'a> {
     pub(crate) const fn new(
         policy: &'a SingleLeader,
         me: ReplicaId,
@@ -119,7 +120,7 @@ impl<'a> Turn<'a> {
     }
 }
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     /// Saves the durable state, and syncs it as `sync` asks. With `persistence lazy`, it does not
     /// wait for the sync, unless handling the current input already requires one.
     pub(crate) fn persist(&mut self, sync: SyncPolicy) {
@@ -205,7 +206,7 @@ impl<L> Turn<'_, L> {
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     /// Runs `handle` for a follower's answer, if this replica is the leader of `epoch`. Part of
     /// rule 3.10.
     pub(crate) fn on_answer(
@@ -215,9 +216,9 @@ impl Turn<'_> {
         handle: impl FnOnce(&mut Leading<'_>),
     ) {
         if self.observe_epoch(epoch) {
-            self.as_leader(|turn| {
-                turn.count_answer(from);
-                handle(turn);
+            self.as_leader(|step| {
+                step.count_answer(from);
+                handle(step);
             });
         }
     }
@@ -233,9 +234,10 @@ impl Turn<'_> {
             }
         };
         let Self { policy, me, now, replica, effects, .. } = self;
-        let mut turn = Turn { policy, me: *me, now: *now, replica, effects, leader: &mut *leader };
-        handle(&mut turn);
-        if turn.has_stepped_down() {
+        let mut step =
+            StepContext { policy, me: *me, now: *now, replica, effects, leader: &mut *leader };
+        handle(&mut step);
+        if step.has_stepped_down() {
             self.become_follower();
         } else {
             self.replica.role = Role::Leader(leader);
@@ -255,7 +257,7 @@ impl Leading<'_> {
     }
 }
 
-impl<L> Turn<'_, L> {
+impl<L> StepContext<'_, L> {
     /// Appends an entry to this replica's log. A membership change takes effect at once, before it
     /// is committed (Ongaro, *Consensus*, 2014, §4.1).
     pub(crate) fn append_entry(&mut self, entry: LogEntry) -> LogPosition {
