@@ -12,7 +12,7 @@ use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::{self, Convergent};
 use holdfast_models::multi_leader::home_region::{self, HomeRegion};
 use holdfast_models::multi_leader::locking::{self, Locking};
-use holdfast_models::single_leader::{Remembered, SingleLeader};
+use holdfast_models::single_leader::{PersistentState, SingleLeader};
 use holdfast_models::vocabulary::ReplicaId;
 
 use crate::config::{Cluster, Keys, Secret};
@@ -141,16 +141,16 @@ pub fn file(bytes: &[u8]) {
     const NAMES: [&str; 4] =
         ["log-0000000000000001", "snapshot-0000000000000001", "boot", "identity"];
     let Some((which, content)) = bytes.split_first() else { return };
-    let disk = new_disk::<Remembered>();
+    let disk = new_disk::<PersistentState>();
     let name = NAMES[usize::from(*which) % NAMES.len()];
     let _ = disk.truncate(name, 0);
     disk.append(name, content).expect("nothing fails");
-    is_refused_or_starts::<Remembered>(&disk);
+    is_refused_or_starts::<PersistentState>(&disk);
 }
 
 /// Records with valid checksums, of each protocol: a log, or a snapshot and then a log.
 pub fn journal(bytes: &[u8]) {
-    journal_of::<Remembered>(bytes);
+    journal_of::<PersistentState>(bytes);
     journal_of::<leaderless::Durable>(bytes);
     journal_of::<convergent::Durable>(bytes);
     journal_of::<home_region::Durable>(bytes);

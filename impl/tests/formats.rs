@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use holdfast_models::single_leader::{Message, Remembered};
+use holdfast_models::single_leader::{Message, PersistentState};
 use holdfast_models::vocabulary::{
     ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, ReplicaId,
     ReplicaSet, Request, RequestId, Value,
@@ -115,11 +115,12 @@ fn the_request_is_a_write() {
 fn the_log_holds_the_first_state() {
     let (disk, log) = (FaultyDisk::default(), "log-0000000000000001");
     let identity = DiskIdentity { cluster: shop().id(), replica: 1 };
-    let open = || Store::<_, Remembered>::open(disk.clone(), identity, 1 << 20, Writing::AtOnce);
+    let open =
+        || Store::<_, PersistentState>::open(disk.clone(), identity, 1 << 20, Writing::AtOnce);
     assert_eq!(open().expect("the disk is new").durable(), None);
     disk.truncate(log, 0).and_then(|()| disk.append(log, &bytes("log"))).expect("it has no faults");
     let store = open().expect("the log is whole");
-    let first = store.durable().and_then(Remembered::durable).expect("a replica's state");
+    let first = store.durable().and_then(PersistentState::durable).expect("a replica's state");
     assert_eq!((first.epoch, first.vote), (Epoch(1), Some(ReplicaId(0))));
     assert_eq!(first.members(), ReplicaSet::first(3));
 }

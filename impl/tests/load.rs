@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::support::threads::{Threads, load};
 use holdfast_models::protocol::{Effects, Protocol};
-use holdfast_models::single_leader::{Durable, Participant, Remembered, SingleLeader};
+use holdfast_models::single_leader::{Durable, Participant, PersistentState, SingleLeader};
 use holdfast_models::vocabulary::{
     ClientId, Command, Epoch, Key, Log, LogEntry, LogPosition, Operation, Outcome, ReplicaId,
     ReplicaSet, RequestId, Sequence, StateMachine, Timestamp, Value,
@@ -31,7 +31,7 @@ fn acknowledged_updates_survive_a_restart_of_all_replicas() {
 }
 
 /// The durable state of a replica with a million keys of 100 bytes.
-fn million() -> Remembered {
+fn million() -> PersistentState {
     let mut snapshot = StateMachine::new(ReplicaSet::first(3));
     for index in 0..1_000_000_u64 {
         let key = Key::from(format!("key {index}").as_str());
@@ -40,7 +40,7 @@ fn million() -> Remembered {
         let command = Command::Update { client, request, operation };
         snapshot.apply(&LogEntry { epoch: Epoch(1), command });
     }
-    Remembered::Replica(Durable {
+    PersistentState::Replica(Durable {
         epoch: Epoch(1),
         vote: Some(ReplicaId(0)),
         log: Log::new(snapshot.applied, Sequence::default()),
@@ -59,7 +59,8 @@ fn measure_recovery_of_a_million_keys() {
     let durable = million();
     let open = || {
         let directory = Directory::open(&folder).expect("no other process uses it");
-        Store::<_, Remembered>::open(directory, us, 1 << 20, Writing::AtOnce).expect("it is ours")
+        Store::<_, PersistentState>::open(directory, us, 1 << 20, Writing::AtOnce)
+            .expect("it is ours")
     };
     let mut store = open();
     store.write(&durable).expect("there is room");

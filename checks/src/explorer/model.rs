@@ -21,11 +21,11 @@ pub(super) struct Paths {
     cluster: AnyCluster,
     /// The number of steps of the preparation, before any path.
     prepared: usize,
-    choices: Remembered<Vec<Choice>>,
-    frames: Remembered<Frame>,
+    choices: Cached<Vec<Choice>>,
+    frames: Cached<Frame>,
 }
 
-type Remembered<T> = Mutex<HashMap<Vec<usize>, Option<Arc<T>>>>;
+type Cached<T> = Mutex<HashMap<Vec<usize>, Option<Arc<T>>>>;
 
 impl Paths {
     pub(super) fn of(cluster: AnyCluster) -> Arc<Self> {
@@ -43,7 +43,7 @@ impl Paths {
 }
 
 fn recall<T>(
-    known: &Remembered<T>,
+    known: &Cached<T>,
     path: &[usize],
     compute: impl FnOnce() -> Option<T>,
 ) -> Option<Arc<T>> {

@@ -184,13 +184,13 @@ fn specification<P: Recordable>(
 
 /// The fields of the single leader's `Durable` and the nonce of its recovery, or else a
 /// controller's registry.
-fn disk_of_a_log(mut remembered: Value) -> Value {
-    if let Some(registry) = remembered.get_mut("Controller") {
+fn disk_of_a_log(mut persistent: Value) -> Value {
+    if let Some(registry) = persistent.get_mut("Controller") {
         return json!({ "registry": registry.take() });
     }
-    let (mut fields, doubt) = match remembered.get_mut("InDoubt") {
+    let (mut fields, doubt) = match persistent.get_mut("InDoubt") {
         Some(recovering) => (recovering["durable"].take(), recovering["nonce"].take()),
-        None => (remembered["Replica"].take(), Value::Null),
+        None => (persistent["Replica"].take(), Value::Null),
     };
     fields["doubt"] = doubt;
     fields

@@ -58,8 +58,8 @@ pub(crate) use files::snapshot_of;
 
 pub(crate) use inspect::inspect;
 pub use journal::{
-    CellsChange, Change, DurableChange, Journal, LockChange, RegionChange, RegistersChange,
-    RememberedChange,
+    CellsChange, Change, DurableChange, Journal, LockChange, PersistentChange, RegionChange,
+    RegistersChange,
 };
 pub(crate) use label::{LABEL, first_members, heard, lacks_data};
 pub(crate) use label::{label, label_heard, label_members};

@@ -28,8 +28,8 @@ impl Hosted for Certification {
 
     const EXPIRES: bool = true;
 
-    fn used_numbers(remembered: &Self::Durable, me: ReplicaId) -> Option<u64> {
-        SingleLeader::used_numbers(remembered, me)
+    fn used_numbers(persistent: &Self::Durable, me: ReplicaId) -> Option<u64> {
+        SingleLeader::used_numbers(persistent, me)
     }
 
     fn kind(message: &Message) -> usize {

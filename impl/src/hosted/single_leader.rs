@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_models::protocol::Kinds;
 use holdfast_models::single_leader::{
     AckRule, Controller, FIRST_EPOCH, FIRST_LEADER, Message, Monitor, Participant, Persistence,
-    Remembered, Replica, Role, SingleLeader, Timer,
+    PersistentState, Replica, Role, SingleLeader, Timer,
 };
 use holdfast_models::vocabulary::{
     Author, ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId, StateMachine, Timestamp,
@@ -57,8 +57,8 @@ impl Hosted for SingleLeader {
         Some(Backlog { last: replica.durable.log.last_position().0, confirmed })
     }
 
-    fn used_numbers(remembered: &Self::Durable, me: ReplicaId) -> Option<u64> {
-        let durable = remembered.durable()?;
+    fn used_numbers(persistent: &Self::Durable, me: ReplicaId) -> Option<u64> {
+        let durable = persistent.durable()?;
         let epoch =
             if durable.vote.is_some() { durable.epoch } else { durable.log.last_mark().epoch };
         // The first epoch has no election, so only its leader can use it twice.
@@ -78,7 +78,7 @@ impl Hosted for SingleLeader {
         }
     }
 
-    fn durable(&self, participant: &Participant) -> Option<Remembered> {
+    fn durable(&self, participant: &Participant) -> Option<PersistentState> {
         let Participant::Replica(replica) = participant else { return None };
         let durable = match self.persistence {
             Persistence::BeforeAck
@@ -88,8 +88,8 @@ impl Hosted for SingleLeader {
             Persistence::EpochOnly | Persistence::LogOnly | Persistence::Nothing => return None,
         };
         Some(match replica.doubt {
-            Some(nonce) => Remembered::InDoubt { durable, nonce },
-            None => Remembered::Replica(durable),
+            Some(nonce) => PersistentState::InDoubt { durable, nonce },
+            None => PersistentState::Replica(durable),
         })
     }
 

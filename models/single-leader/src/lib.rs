@@ -114,7 +114,8 @@ pub use machine::recovery::saving::{Part, SAVING_ORDER};
 pub use machine::replay::Replayed;
 pub use machine::state::{
     Candidate, Contact, Controller, Durable, FIRST_EPOCH, Leader, Monitor, Participant,
-    PendingRead, PendingUpdate, Progress, Registry, RegistryView, Remembered, Replica, Role, Timer,
+    PendingRead, PendingUpdate, PersistentState, Progress, Registry, RegistryView, Replica, Role,
+    Timer,
 };
 #[cfg(feature = "model-checking")]
 pub use proof::abstraction as shown;

@@ -5,8 +5,8 @@ use holdfast_contract::bench;
 use holdfast_contract::protocol::{Persist, SyncPolicy};
 use holdfast_contract::vocabulary::{Epoch, Log, LogPosition, StateMachine};
 use holdfast_single_leader::{
-    AckRule, Controller, Durable, Election, Eviction, Leader, Message, Participant, Remembered,
-    Replica, Role, SingleLeader, Timer,
+    AckRule, Controller, Durable, Election, Eviction, Leader, Message, Participant,
+    PersistentState, Replica, Role, SingleLeader, Timer,
 };
 
 pub(super) type Bench = bench::Bench<SingleLeader>;
@@ -41,7 +41,7 @@ pub(super) trait Roles: Sized {
 
 impl Roles for Bench {
     fn follower(policy: SingleLeader, epochs: &[u64]) -> Self {
-        Self::boot(policy, 1, Some(Remembered::Replica(remembered(&policy, epochs))), 0).0
+        Self::boot(policy, 1, Some(PersistentState::Replica(persistent(&policy, epochs))), 0).0
     }
 
     fn leader(policy: SingleLeader, updates: u64) -> Self {
@@ -82,10 +82,10 @@ pub(super) trait Inspect {
     fn positions(&self) -> (u64, u64);
 
     /// That everything the participant remembers by now is kept, so safely.
-    fn kept(&self, sync: SyncPolicy) -> Option<Persist<Remembered>>;
+    fn kept(&self, sync: SyncPolicy) -> Option<Persist<PersistentState>>;
 
     /// That it is on stable storage.
-    fn synced(&self) -> Option<Persist<Remembered>>;
+    fn synced(&self) -> Option<Persist<PersistentState>>;
 }
 
 impl Inspect for Participant {
@@ -121,26 +121,26 @@ impl Inspect for Participant {
         (replica.commit_position.0, replica.exposed.applied.position.0)
     }
 
-    fn kept(&self, sync: SyncPolicy) -> Option<Persist<Remembered>> {
+    fn kept(&self, sync: SyncPolicy) -> Option<Persist<PersistentState>> {
         let durable = match self {
             Self::Replica(replica) | Self::Witness(replica) => match replica.doubt {
-                Some(nonce) => Remembered::InDoubt { durable: replica.durable.clone(), nonce },
-                None => Remembered::Replica(replica.durable.clone()),
+                Some(nonce) => PersistentState::InDoubt { durable: replica.durable.clone(), nonce },
+                None => PersistentState::Replica(replica.durable.clone()),
             },
-            Self::Controller(of) => Remembered::Controller(of.registry.clone()),
+            Self::Controller(of) => PersistentState::Controller(of.registry.clone()),
             Self::Monitor(_) => return None,
         };
         Some(Persist { durable, sync })
     }
 
-    fn synced(&self) -> Option<Persist<Remembered>> {
+    fn synced(&self) -> Option<Persist<PersistentState>> {
         self.kept(SyncPolicy::BeforeRelease)
     }
 }
 
 /// What a replica remembers whose log holds one entry of each of `epochs`, the last of which it is
 /// in.
-pub(super) fn remembered(policy: &SingleLeader, epochs: &[u64]) -> Durable {
+pub(super) fn persistent(policy: &SingleLeader, epochs: &[u64]) -> Durable {
     Durable {
         epoch: Epoch(epochs.last().copied().unwrap_or(1)),
         vote: None,
@@ -185,8 +185,8 @@ pub(super) fn compacted_follower(
     base: u64,
 ) -> Bench {
     let (snapshot, log) = compacted(&policy, epochs, base);
-    let durable = Durable { snapshot, log, ..remembered(&policy, &[epoch]) };
-    Bench::boot(policy, 1, Some(Remembered::Replica(durable)), 0).0
+    let durable = Durable { snapshot, log, ..persistent(&policy, &[epoch]) };
+    Bench::boot(policy, 1, Some(PersistentState::Replica(durable)), 0).0
 }
 
 /// Effects of a follower that sends this message to the leader and changes nothing.

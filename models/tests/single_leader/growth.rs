@@ -1,7 +1,7 @@
 //! These tests cover clusters whose members have changed: restarts of added replicas, changes that
 //! would leave too few members, and recovery from lost data.
 
-use super::bench::{Bench, Inspect, Roles, half_heard, remembered};
+use super::bench::{Bench, Inspect, Roles, half_heard, persistent};
 use super::messages::{
     add, append, appended, asked, at, mark, refused, remove, request_vote, to, vote,
 };
@@ -10,7 +10,7 @@ use holdfast_contract::vocabulary::{
     Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Request, RequestId, Terms, Token,
 };
 use holdfast_single_leader::{
-    Election, Joining, Message, Participant, Rejoin, Remembered, Role, SingleLeader, Timer,
+    Election, Joining, Message, Participant, PersistentState, Rejoin, Role, SingleLeader, Timer,
     Visibility,
 };
 
@@ -23,12 +23,12 @@ const CHECKED: SingleLeader = SingleLeader {
 const GROWING: SingleLeader = SingleLeader { members: ReplicaSet::first(1), ..CHECKED };
 
 /// A disk whose log has these changes.
-fn disk(policy: &SingleLeader, changes: &[Operation]) -> Remembered {
-    let mut durable = remembered(policy, &[]);
+fn disk(policy: &SingleLeader, changes: &[Operation]) -> PersistentState {
+    let mut durable = persistent(policy, &[]);
     for (request, change) in (1..).zip(changes) {
         durable.log.append(asked(1, 1, request, change.clone()));
     }
-    Remembered::Replica(durable)
+    PersistentState::Replica(durable)
 }
 
 fn refuses(bench: &mut Bench, change: Operation) -> bool {

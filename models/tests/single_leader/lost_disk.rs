@@ -1,13 +1,13 @@
 //! These tests cover recovering replicas (`doubt` in the code). They copy the log, but neither vote
 //! nor acknowledge until their recovery entry is committed.
 
-use super::bench::{Bench, Effects, Inspect, Roles, remembered};
+use super::bench::{Bench, Effects, Inspect, Roles, persistent};
 use super::messages::{append, appended_after, asked, at, mark, to, write, written};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::{Persist, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{
-    AckRule, Election, Message, Participant, Rejoin, Remembered, Role, SingleLeader, Timer,
+    AckRule, Election, Message, Participant, PersistentState, Rejoin, Role, SingleLeader, Timer,
     Visibility,
 };
 
@@ -18,7 +18,7 @@ const NONCE: u64 = 7;
 
 /// Replica 1, whose disk has forgotten its whole log.
 fn forgetful(policy: SingleLeader) -> Bench {
-    let disk = Remembered::Replica(remembered(&policy, &[]));
+    let disk = PersistentState::Replica(persistent(&policy, &[]));
     Bench::boot(policy, 1, policy.doubting(&disk, true, NONCE), 0).0
 }
 
@@ -74,9 +74,9 @@ fn a_doubt_ends_only_with_a_committed_entry_of_the_present_epoch() {
     let mut bench = forgetful(IN_DOUBT);
     let returned = asked(1, ClientId::of(ReplicaId(1)).0, NONCE, write(1));
     bench.receive(2, append(2, mark(0, 0), &[returned], 2));
-    assert_eq!(bench.disk.as_ref().and_then(Remembered::doubt), Some(NONCE));
+    assert_eq!(bench.disk.as_ref().and_then(PersistentState::doubt), Some(NONCE));
     bench.receive(2, append(2, mark(1, 1), &[written(2, 2)], 2));
-    assert_eq!(bench.disk.as_ref().and_then(Remembered::doubt), None);
+    assert_eq!(bench.disk.as_ref().and_then(PersistentState::doubt), None);
 }
 
 #[test]
@@ -162,7 +162,7 @@ fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
         assert_eq!(
             kept,
             bench.replica().doubt.and(bench.synced()).map(|synced| Persist {
-                durable: Remembered::InDoubt {
+                durable: PersistentState::InDoubt {
                     durable: bench.replica().durable.clone(),
                     nonce: bench.replica().durable.incarnation
                 },
@@ -227,7 +227,7 @@ fn a_vote_does_not_count_for_a_later_incarnation_of_its_candidate() {
 fn one_of_two_replicas_takes_part_although_its_disk_has_forgotten() {
     let bench = forgetful(SingleLeader { replicas: 2, members: ReplicaSet::first(2), ..IN_DOUBT });
     assert_eq!(
-        (bench.replica().doubt, bench.disk.as_ref().and_then(Remembered::doubt)),
+        (bench.replica().doubt, bench.disk.as_ref().and_then(PersistentState::doubt)),
         (None, None)
     );
 }
@@ -253,7 +253,7 @@ fn replicas_are_in_doubt_only_where_the_others_can_choose_a_leader() {
 fn only_raft_doubts_an_intact_disk() {
     let always = SingleLeader { rejoin: Rejoin::AlwaysInDoubt, ..IN_DOUBT };
     let doubts = |policy: SingleLeader| {
-        policy.doubting(&Remembered::Replica(remembered(&policy, &[])), false, NONCE).is_some()
+        policy.doubting(&PersistentState::Replica(persistent(&policy, &[])), false, NONCE).is_some()
     };
     assert!(doubts(always));
     assert!(!doubts(SingleLeader { ack: AckRule::All, ..always }));

@@ -1,12 +1,14 @@
 //! These tests cover adding and removing members.
 
-use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, remembered};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, persistent};
 use super::messages::{
     add, answer, append, appended, asked, at, confirmed, done, found, mark, read, refused, remove,
     request_vote, to, vote, write,
 };
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, ReplicaSet};
-use holdfast_single_leader::{AckRule, Durable, Eviction, Remembered, Role, SingleLeader, Timer};
+use holdfast_single_leader::{
+    AckRule, Durable, Eviction, PersistentState, Role, SingleLeader, Timer,
+};
 
 const TWO_OF_THREE: SingleLeader = SingleLeader { members: ReplicaSet::first(2), ..MAJORITY };
 
@@ -38,8 +40,8 @@ fn a_new_leader_changes_members_once_an_entry_of_its_own_is_acknowledged() {
 fn a_change_that_an_earlier_leader_began_is_waited_for() {
     let mut entries = log(&[1]);
     entries.append(asked(1, 3, 1, remove(2)));
-    let durable = Durable { log: entries, ..remembered(&MAJORITY, &[1]) };
-    let mut bench = Bench::boot(MAJORITY, 1, Some(Remembered::Replica(durable)), 0).0;
+    let durable = Durable { log: entries, ..persistent(&MAJORITY, &[1]) };
+    let mut bench = Bench::boot(MAJORITY, 1, Some(PersistentState::Replica(durable)), 0).0;
     bench.fire(Timer::Suspect);
     bench.receive(0, vote(2, true));
     let refusal = Outcome::Refused(Refusal::ChangeUnderWay);

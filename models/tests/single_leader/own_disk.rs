@@ -1,16 +1,18 @@
 //! These tests cover a leader that waits for its own disk as it waits for a follower.
 
-use super::bench::{Bench, Effects, Inspect, Roles, remembered};
+use super::bench::{Bench, Effects, Inspect, Roles, persistent};
 use super::messages::{appended, done};
 use holdfast_contract::protocol::Protocol;
-use holdfast_single_leader::{AckRule, AckTimeout, Persistence, Remembered, SingleLeader, Timer};
+use holdfast_single_leader::{
+    AckRule, AckTimeout, Persistence, PersistentState, SingleLeader, Timer,
+};
 
 const IN_PARALLEL: SingleLeader =
     SingleLeader { persistence: Persistence::InParallel, ..SingleLeader::majority(3) };
 
 /// What the disk of the first leader tells it about its present log.
 fn synced(bench: &Bench) -> holdfast_single_leader::Message {
-    let durable = Remembered::Replica(bench.replica().durable.clone());
+    let durable = PersistentState::Replica(bench.replica().durable.clone());
     bench.protocol.synced(&durable).expect("the leader waits for it")
 }
 
@@ -40,8 +42,8 @@ fn a_replica_alone_waits_for_its_disk() {
 #[test]
 fn a_replica_alone_commits_again_after_a_restart() {
     let policy = SingleLeader { persistence: Persistence::InParallel, ..SingleLeader::majority(1) };
-    let remembered = Remembered::Replica(remembered(&policy, &[1]));
-    let (mut bench, _) = Bench::boot(policy, 0, Some(remembered), 0);
+    let persistent = PersistentState::Replica(persistent(&policy, &[1]));
+    let (mut bench, _) = Bench::boot(policy, 0, Some(persistent), 0);
     bench.fire(Timer::Suspect);
     assert_eq!(bench.positions(), (2, 2));
 }
@@ -62,7 +64,7 @@ fn a_disk_that_has_synced_the_log_of_an_earlier_epoch_counts_for_nothing() {
 #[test]
 fn other_leaders_are_told_nothing_by_their_disks() {
     let bench = Bench::leader(SingleLeader::majority(3), 1);
-    let durable = Remembered::Replica(bench.replica().durable.clone());
+    let durable = PersistentState::Replica(bench.replica().durable.clone());
     assert_eq!(bench.protocol.synced(&durable), None);
 }
 

@@ -1,11 +1,12 @@
 //! Switches off each safeguard and tests what goes wrong. This confirms that each switch disables
 //! the mechanism that its name describes.
 
-use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, remembered};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, persistent};
 use super::messages::{append, appended, asked, at, confirmed, mark, read, remove, vote, written};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
 use holdfast_single_leader::{
-    AckRule, Durable, Eviction, ReadRule, Remembered, Safeguard, Safeguards, SingleLeader, Timer,
+    AckRule, Durable, Eviction, PersistentState, ReadRule, Safeguard, Safeguards, SingleLeader,
+    Timer,
 };
 
 const fn without(safeguard: Safeguard, policy: SingleLeader) -> SingleLeader {
@@ -34,8 +35,8 @@ fn without_the_own_commit_rule_there_is_still_one_change_at_a_time() {
     let policy = without(Safeguard::ChangesAfterOwnCommit, MAJORITY);
     let mut entries = log(&[1]);
     entries.append(asked(1, 3, 1, remove(2)));
-    let durable = Durable { log: entries, ..remembered(&policy, &[1]) };
-    let mut bench = Bench::boot(policy, 1, Some(Remembered::Replica(durable)), 0).0;
+    let durable = Durable { log: entries, ..persistent(&policy, &[1]) };
+    let mut bench = Bench::boot(policy, 1, Some(PersistentState::Replica(durable)), 0).0;
     bench.fire(Timer::Suspect);
     bench.receive(0, vote(2, true));
     bench.ask(2, 1, remove(0));

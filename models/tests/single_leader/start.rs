@@ -1,12 +1,12 @@
 //! Tests how a replica starts, both for the first time and after a crash.
 
-use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, remembered};
+use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, persistent};
 use super::messages::{append, at, mark, opened, request_vote, to, written};
 use holdfast_contract::protocol::{Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, Timestamp};
 use holdfast_single_leader::{
-    AckMeans, Durable, Election, FIRST_EPOCH, FIRST_LEADER, Message, Persistence, Remembered, Role,
-    SingleLeader, Timer, Truncation,
+    AckMeans, Durable, Election, FIRST_EPOCH, FIRST_LEADER, Message, Persistence, PersistentState,
+    Role, SingleLeader, Timer, Truncation,
 };
 
 const APPOINTED: SingleLeader =
@@ -69,8 +69,8 @@ fn where_votes_elect_a_restarted_leader_follows() {
 fn a_restarted_leader_may_have_acknowledged_all_that_it_holds() {
     let policy = electing(Election::Anyone);
     let vote = Some(ReplicaId(1));
-    let durable = Durable { vote, ..remembered(&policy, &[1, 1, 2, 2]) };
-    let (bench, _) = Bench::boot(policy, 1, Some(Remembered::Replica(durable)), 0);
+    let durable = Durable { vote, ..persistent(&policy, &[1, 1, 2, 2]) };
+    let (bench, _) = Bench::boot(policy, 1, Some(PersistentState::Replica(durable)), 0);
     assert_eq!(bench.leading().epoch_start, at(4));
 }
 
@@ -101,8 +101,8 @@ fn a_replica_that_does_not_persist_its_log_registers_as_unclean() {
 fn restarts_are_counted_durably_where_they_may_lose_acknowledged_entries() {
     for incarnation in 1..3 {
         let policy = persisting(Persistence::Lazy);
-        let disk = Durable { incarnation: incarnation - 1, ..remembered(&policy, &[1]) };
-        let disk = Some(Remembered::Replica(disk));
+        let disk = Durable { incarnation: incarnation - 1, ..persistent(&policy, &[1]) };
+        let disk = Some(PersistentState::Replica(disk));
         let (bench, effects) = Bench::boot(policy, 1, disk, 0);
         assert_eq!(bench.replica().durable.incarnation, incarnation);
         assert_eq!(effects.persist, bench.synced());
@@ -120,17 +120,21 @@ fn restarts_that_lose_nothing_are_not_counted() {
 /// Epoch, vote and log on the disk of a follower in a later epoch, and whether they are synced.
 #[test]
 fn the_policy_decides_what_is_kept_for_a_restart() {
-    let all = remembered(&MAJORITY, &[1, 2]);
+    let all = persistent(&MAJORITY, &[1, 2]);
     let all = Durable { vote: Some(ReplicaId(2)), ..all };
     let none =
-        Durable { epoch: FIRST_EPOCH, vote: Some(FIRST_LEADER), ..remembered(&MAJORITY, &[]) };
+        Durable { epoch: FIRST_EPOCH, vote: Some(FIRST_LEADER), ..persistent(&MAJORITY, &[]) };
     let epoch_only = Durable { epoch: Epoch(2), vote: Some(ReplicaId(2)), ..none.clone() };
     let log_only = Durable { log: log(&[1, 2]), ..none };
     let synced = |durable| {
-        Some(Persist { durable: Remembered::Replica(durable), sync: SyncPolicy::BeforeRelease })
+        Some(Persist {
+            durable: PersistentState::Replica(durable),
+            sync: SyncPolicy::BeforeRelease,
+        })
     };
-    let lazily =
-        |durable| Some(Persist { durable: Remembered::Replica(durable), sync: SyncPolicy::Lazy });
+    let lazily = |durable| {
+        Some(Persist { durable: PersistentState::Replica(durable), sync: SyncPolicy::Lazy })
+    };
     let kept = |persistence| {
         let mut bench = Bench::start(persisting(persistence), 1);
         bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 0));
@@ -148,7 +152,7 @@ fn the_policy_decides_what_is_kept_for_a_restart() {
 /// A promise may have been given just before the crash.
 #[test]
 fn a_restarted_replica_starts_its_lease_promise_anew() {
-    let disk = Some(Remembered::Replica(remembered(&MAJORITY, &[1])));
+    let disk = Some(PersistentState::Replica(persistent(&MAJORITY, &[1])));
     let (bench, _) = Bench::boot(MAJORITY, 1, disk, 7);
     assert_eq!(bench.replica().promised_at, Timestamp(7));
 }

@@ -14,12 +14,12 @@ use crate::model::{Place, State};
 use crate::parts::Parts;
 
 /// The cached property results for the replicas of one state.
-struct Remembered<'a> {
+struct Cached<'a> {
     parts: &'a Parts,
     row: &'a [u32],
 }
 
-impl Remembered<'_> {
+impl Cached<'_> {
     fn key(&self, question: usize, replicas: [ReplicaId; 2]) -> [u32; 3] {
         let [one, other] = replicas.map(|replica| usize::from(replica.0));
         let place = |me: usize| self.parts.tables.node(me, self.row[me]).place;
@@ -28,7 +28,7 @@ impl Remembered<'_> {
     }
 }
 
-impl Memory for Remembered<'_> {
+impl Memory for Cached<'_> {
     fn recall(&self, question: usize, replicas: [ReplicaId; 2]) -> Option<bool> {
         let known = self.parts.answers.get(self.key(question, replicas));
         known.map(|[answer, _]| answer == 1)
@@ -49,7 +49,7 @@ impl Parts {
         properties: Properties,
     ) -> Vec<Judged> {
         let places = self.places_of(row);
-        let memory = Remembered { parts: self, row };
+        let memory = Cached { parts: self, row };
         let wanted = (0..self.properties.len()).filter(|index| properties & 1 << index != 0);
         wanted
             .map(|property| {

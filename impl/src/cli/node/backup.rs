@@ -15,7 +15,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_models::leaderless;
 use holdfast_models::multi_leader::{convergent, home_region, locking};
-use holdfast_models::single_leader::Remembered;
+use holdfast_models::single_leader::PersistentState;
 
 use super::files::say;
 use super::staging::Staging;
@@ -100,7 +100,7 @@ fn read(copy: &Path, written: SystemTime) -> Result<String, DiskError> {
     let label = fs::read_to_string(copy.join("protocol")).unwrap_or_default();
     match label.lines().next().unwrap_or_default() {
         "single-leader" | "multi-leader/certification" => {
-            open(copy, |copy, durable: &Remembered| {
+            open(copy, |copy, durable: &PersistentState| {
                 let Some(durable) = durable.durable() else { return Ok(String::new()) };
                 lag::estimate(copy, durable, written)?;
                 let (position, epoch) = (durable.log.last_position().0, durable.epoch.0);

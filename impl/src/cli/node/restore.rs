@@ -9,7 +9,7 @@ use std::path::Path;
 
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent;
-use holdfast_models::single_leader::{Durable, Remembered};
+use holdfast_models::single_leader::{Durable, PersistentState};
 use holdfast_models::vocabulary::{LogPosition, ReplicaId};
 
 use super::staging::Staging;
@@ -65,7 +65,7 @@ pub(super) fn restore(
             }
             let store = lag::latest(&beginning);
             let last = |client| store.answered(client).map(|last| last.request);
-            let beginning = Remembered::Replica(beginning);
+            let beginning = PersistentState::Replica(beginning);
             make((lost, protocol), Some(&beginning), latest_start(replica, last), to)
         }
         // The controller might let the empty replica lead.
@@ -128,10 +128,10 @@ fn beginning(
         ));
     }
     label(&directory, protocol).map_err(failed)?;
-    let store: Store<_, Remembered> =
+    let store: Store<_, PersistentState> =
         Store::open(directory, other, u64::MAX, Writing::AtOnce).map_err(failed)?;
     match store.durable() {
-        Some(Remembered::Replica(durable)) => {
+        Some(PersistentState::Replica(durable)) => {
             match durable.members().iter().find(|member| usize::from(member.0) >= replicas) {
                 Some(member) => Err(wrong(&format!(
                     "{member} is a member in this backup, but is missing from the cluster file: add it there"
@@ -142,10 +142,10 @@ fn beginning(
                 None => Ok(durable.clone()),
             }
         }
-        Some(Remembered::InDoubt { .. }) => Err(wrong(
+        Some(PersistentState::InDoubt { .. }) => Err(wrong(
             "this replica was still recovering and may lack writes: use the folder of another replica",
         )),
-        Some(Remembered::Controller(_)) | None => {
+        Some(PersistentState::Controller(_)) | None => {
             Err(wrong("this folder has no log: use the folder of another replica"))
         }
     }

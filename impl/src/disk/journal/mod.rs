@@ -18,7 +18,7 @@ pub(super) use former::{Former, FormerChange};
 pub use home_region::RegionChange;
 pub use leaderless::RegistersChange;
 pub use locking::LockChange;
-pub use single_leader::{DurableChange, RememberedChange};
+pub use single_leader::{DurableChange, PersistentChange};
 
 /// A durable state that is persisted as differences. Applying the difference between two states to
 /// the first gives exactly the second.

@@ -1,7 +1,7 @@
 //! Defines the records with which the single-leader protocol writes changes of its durable state to
 //! disk.
 
-use holdfast_models::single_leader::{Durable, Registry, Remembered};
+use holdfast_models::single_leader::{Durable, PersistentState, Registry};
 use holdfast_models::vocabulary::{
     Command, Epoch, Log, LogDifference, LogEntry, LogPosition, Operation, ReplicaId,
     StoreDifference,
@@ -12,13 +12,13 @@ use super::Journal;
 
 /// The difference between two durable states of a participant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum RememberedChange {
+pub enum PersistentChange {
     /// A change of a replica's state.
     Replica(DurableChange),
     /// The controller, whose registry is small.
     Controller(Registry),
     /// The participant has another role now.
-    Other(Remembered),
+    Other(PersistentState),
     /// A change of a recovering replica, with the nonce that identifies its restart.
     InDoubt(DurableChange, u64),
     /// A replica whose log was compacted. Its snapshot is the result of the dropped entries, which
@@ -37,43 +37,43 @@ pub struct DurableChange {
     snapshot: Option<StoreDifference>,
 }
 
-impl Journal for Remembered {
-    type Change = RememberedChange;
+impl Journal for PersistentState {
+    type Change = PersistentChange;
 
-    fn change(&self, later: &Self) -> RememberedChange {
+    fn change(&self, later: &Self) -> PersistentChange {
         match (self.durable(), later) {
             (Some(before), Self::Replica(after)) if is_compacted(&before.log, &after.log) => {
-                RememberedChange::Compacted(change_without_snapshot(before, after))
+                PersistentChange::Compacted(change_without_snapshot(before, after))
             }
             (Some(before), Self::Replica(after)) => {
-                RememberedChange::Replica(durable_change(before, after))
+                PersistentChange::Replica(durable_change(before, after))
             }
             (Some(before), Self::InDoubt { durable, nonce }) => {
-                RememberedChange::InDoubt(durable_change(before, durable), *nonce)
+                PersistentChange::InDoubt(durable_change(before, durable), *nonce)
             }
-            (None, Self::Controller(after)) => RememberedChange::Controller(after.clone()),
+            (None, Self::Controller(after)) => PersistentChange::Controller(after.clone()),
             (Some(_), Self::Controller(_)) | (None, Self::Replica(_) | Self::InDoubt { .. }) => {
-                RememberedChange::Other(later.clone())
+                PersistentChange::Other(later.clone())
             }
         }
     }
 
-    fn changed(self, change: RememberedChange) -> Result<Self, String> {
+    fn changed(self, change: PersistentChange) -> Result<Self, String> {
         match (self, change) {
             (
                 Self::Replica(before) | Self::InDoubt { durable: before, .. },
-                RememberedChange::Replica(change),
+                PersistentChange::Replica(change),
             ) => durable_changed(before, change).map(Self::Replica),
             (
                 Self::Replica(before) | Self::InDoubt { durable: before, .. },
-                RememberedChange::InDoubt(change, nonce),
+                PersistentChange::InDoubt(change, nonce),
             ) => {
                 let durable = durable_changed(before, change)?;
                 Ok(Self::InDoubt { durable, nonce })
             }
             (
                 Self::Replica(mut before) | Self::InDoubt { durable: mut before, .. },
-                RememberedChange::Compacted(change),
+                PersistentChange::Compacted(change),
             ) => {
                 let dropped = change.log.as_ref().map_or(0, |log| log.dropped as usize);
                 for (_, entry) in before.log.iter().take(dropped) {
@@ -81,13 +81,13 @@ impl Journal for Remembered {
                 }
                 durable_changed(before, change).map(Self::Replica)
             }
-            (_, RememberedChange::Controller(registry)) => Ok(Self::Controller(registry)),
-            (_, RememberedChange::Other(whole)) => Ok(whole),
+            (_, PersistentChange::Controller(registry)) => Ok(Self::Controller(registry)),
+            (_, PersistentChange::Other(whole)) => Ok(whole),
             (
                 Self::Controller(_),
-                RememberedChange::Replica(_)
-                | RememberedChange::InDoubt(..)
-                | RememberedChange::Compacted(_),
+                PersistentChange::Replica(_)
+                | PersistentChange::InDoubt(..)
+                | PersistentChange::Compacted(_),
             ) => Err("a change of a log, where there is none".to_owned()),
         }
     }
@@ -202,9 +202,9 @@ mod tests {
     #[test]
     fn a_compaction_writes_no_value_again() {
         let (before, after) = compacted();
-        let (before, after) = (Remembered::Replica(before), Remembered::Replica(after));
+        let (before, after) = (PersistentState::Replica(before), PersistentState::Replica(after));
         let change = before.change(&after);
-        assert!(matches!(change, RememberedChange::Compacted(_)), "{change:?}");
+        assert!(matches!(change, PersistentChange::Compacted(_)), "{change:?}");
         let length = postcard::to_stdvec(&change).expect("plain data").len();
         assert!(length < 50, "{length} bytes");
         assert_eq!(before.changed(change), Ok(after));
@@ -214,8 +214,11 @@ mod tests {
     #[test]
     fn compactions_of_earlier_releases_are_read() {
         let (before, after) = compacted();
-        let change = RememberedChange::Replica(durable_change(&before, &after));
-        assert_eq!(Remembered::Replica(before).changed(change), Ok(Remembered::Replica(after)));
+        let change = PersistentChange::Replica(durable_change(&before, &after));
+        assert_eq!(
+            PersistentState::Replica(before).changed(change),
+            Ok(PersistentState::Replica(after))
+        );
     }
 
     /// The snapshot of a copied log may differ from the result of applying the local entries.
@@ -225,7 +228,7 @@ mod tests {
         let copy = postcard::to_stdvec(&after).expect("plain data");
         let mut copy: Durable = postcard::from_bytes(&copy).expect("it was just written");
         copy.snapshot = copy.snapshot.without_clients();
-        let (before, copy) = (Remembered::Replica(before), Remembered::Replica(copy));
+        let (before, copy) = (PersistentState::Replica(before), PersistentState::Replica(copy));
         assert_eq!(before.clone().changed(before.change(&copy)), Ok(copy));
     }
 }

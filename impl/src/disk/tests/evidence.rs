@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use holdfast_models::single_leader::{Remembered, SingleLeader};
+use holdfast_models::single_leader::{PersistentState, SingleLeader};
 
 use super::faults::{US, open};
 use super::run::runs;
@@ -12,7 +12,7 @@ use crate::disk::{Directory, Disk, Evidence, FaultyDisk, Store, Writing};
 use crate::folder::Folder;
 
 /// Writes `count` records to a disk, each synced, and returns their states.
-fn written<D: Disk>(disk: D, count: usize) -> Vec<Remembered> {
+fn written<D: Disk>(disk: D, count: usize) -> Vec<PersistentState> {
     let states = runs(SingleLeader::majority(1), 1, 50).remove(0).into_iter();
     let states: Vec<_> = states.map(|(state, _)| state).take(count).collect();
     let mut store = Store::open(disk, US, 1 << 20, Writing::AtOnce).expect("the folder is empty");
@@ -64,7 +64,7 @@ fn a_copy_of_a_folder_is_detected() {
     let (folder, other) = (Folder::new("original"), Folder::new("copy"));
     let evidence = |path: &Path| {
         let directory = Directory::open(path).expect("no other process uses it");
-        let store = Store::<_, Remembered>::open(directory, US, 1 << 20, Writing::AtOnce);
+        let store = Store::<_, PersistentState>::open(directory, US, 1 << 20, Writing::AtOnce);
         store.expect("it is ours").evidence()
     };
     written(Directory::open(&folder.0).expect("it can be made"), 5);

@@ -5,7 +5,7 @@ use holdfast_models::multi_leader::convergent::{self, Convergent};
 use holdfast_models::multi_leader::home_region::{self, HomeRegion, Homing};
 use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::SyncPolicy;
-use holdfast_models::single_leader::Remembered;
+use holdfast_models::single_leader::PersistentState;
 
 use super::run::{States, compacting, runs};
 use crate::disk::{
@@ -18,7 +18,7 @@ pub(super) const US: DiskIdentity = DiskIdentity { cluster: 1, replica: 0 };
 /// Short, so that a run has several segments and snapshots.
 const LOG_LIMIT: u64 = 4_000;
 
-pub(super) fn open(disk: &FaultyDisk) -> Result<Store<FaultyDisk, Remembered>, DiskError> {
+pub(super) fn open(disk: &FaultyDisk) -> Result<Store<FaultyDisk, PersistentState>, DiskError> {
     open_as(disk)
 }
 
@@ -97,7 +97,7 @@ fn cells() -> States<convergent::Durable> {
 }
 
 /// A run of replica 1, in which every third state is persisted without a sync.
-fn recorded() -> States<Remembered> {
+fn recorded() -> States<PersistentState> {
     let mut run = runs(compacting(), 3, 700).remove(1);
     run.truncate(60);
     for (index, (_, sync)) in run.iter_mut().enumerate() {

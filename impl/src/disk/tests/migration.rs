@@ -66,7 +66,7 @@ fn migrated<J: Journal>(folder: &str) -> J {
 
 #[test]
 fn a_power_failure_during_a_migration_changes_no_state() {
-    migrated::<single_leader::Remembered>("single-leader/replica-0");
+    migrated::<single_leader::PersistentState>("single-leader/replica-0");
     migrated::<leaderless::Durable>("leaderless/replica-0");
     migrated::<convergent::Durable>("convergent/replica-0");
     migrated::<home_region::Durable>("home-region/replica-0");

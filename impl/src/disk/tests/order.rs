@@ -1,6 +1,6 @@
 //! Tests that a disk saves in the order in which the models explore crashes.
 
-use holdfast_models::single_leader::{Part, Remembered, SAVING_ORDER};
+use holdfast_models::single_leader::{Part, PersistentState, SAVING_ORDER};
 
 use super::faults::open;
 use super::run::{compacting, runs};
@@ -112,12 +112,15 @@ fn snapshots(disk: &FaultyDisk) -> Vec<String> {
 }
 
 /// The states of a run that compacts its log often.
-fn states() -> Vec<Remembered> {
+fn states() -> Vec<PersistentState> {
     runs(compacting(), 3, 700).remove(1).into_iter().map(|(durable, _)| durable).collect()
 }
 
 /// A disk that failed at operation number `operation` while `states` were being written.
-fn failed_at<'a>(operation: u64, mut states: impl Iterator<Item = &'a Remembered>) -> FaultyDisk {
+fn failed_at<'a>(
+    operation: u64,
+    mut states: impl Iterator<Item = &'a PersistentState>,
+) -> FaultyDisk {
     let disk = FaultyDisk::default();
     disk.inject(operation, Injected::Failed);
     // Ignored: the failure is what the tests are about.

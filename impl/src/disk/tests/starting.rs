@@ -1,11 +1,11 @@
-use holdfast_models::single_leader::{Remembered, SingleLeader};
+use holdfast_models::single_leader::{PersistentState, SingleLeader};
 
 use super::faults::{US, open};
 use super::run::runs;
 use crate::disk::{Directory, Disk, DiskError, DiskIdentity, FaultyDisk, Store, Writing, inspect};
 use crate::folder::Folder;
 
-fn some_states() -> Vec<Remembered> {
+fn some_states() -> Vec<PersistentState> {
     runs(SingleLeader::majority(1), 1, 50).remove(0).into_iter().map(|(state, _)| state).collect()
 }
 
@@ -30,7 +30,8 @@ fn the_disk_of_another_replica_or_cluster_is_refused() {
         (DiskIdentity { cluster: 2, ..US }, "another cluster"),
     ];
     for (other, reason) in others {
-        let refused = Store::<_, Remembered>::open(disk.clone(), other, 1 << 20, Writing::AtOnce);
+        let refused =
+            Store::<_, PersistentState>::open(disk.clone(), other, 1 << 20, Writing::AtOnce);
         let error = refused.err().expect("it is not theirs");
         assert!(matches!(error, DiskError::Foreign { .. }));
         assert!(error.to_string().contains(reason), "{error}");
@@ -119,6 +120,6 @@ fn a_folder_is_locked_by_one_process_and_keeps_its_data() {
     let seen = inspect(&directory).expect("it can be read");
     assert_eq!(seen.identity, Some(US));
     assert!(seen.to_string().contains("readable to the end"), "{seen}");
-    let store = Store::<_, Remembered>::open(directory, US, 4_000, Writing::Aside);
+    let store = Store::<_, PersistentState>::open(directory, US, 4_000, Writing::Aside);
     assert_eq!(store.expect("it is ours").durable(), states.last());
 }

@@ -5,7 +5,8 @@ use holdfast_contract::protocol::Effects;
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId, StateMachine};
 
 use crate::{
-    Durable, Election, Leader, Participant, Persistence, Remembered, Replica, Role, SingleLeader,
+    Durable, Election, Leader, Participant, Persistence, PersistentState, Replica, Role,
+    SingleLeader,
 };
 
 impl Invariants for SingleLeader {
@@ -18,7 +19,7 @@ impl Invariants for SingleLeader {
             Persistence::EpochOnly | Persistence::LogOnly | Persistence::Nothing => false,
         };
         if keeps_all {
-            let known = remembered(&bench.replica);
+            let known = persistent(&bench.replica);
             assert_eq!(bench.disk, known, "the durable state is persisted");
         }
         if let Participant::Replica(replica) = &bench.replica {
@@ -28,15 +29,15 @@ impl Invariants for SingleLeader {
 }
 
 /// The state that `participant` would persist now.
-fn remembered(participant: &Participant) -> Option<Remembered> {
+fn persistent(participant: &Participant) -> Option<PersistentState> {
     match participant {
         Participant::Replica(replica) | Participant::Witness(replica) => {
             Some(match replica.doubt {
-                Some(nonce) => Remembered::InDoubt { durable: replica.durable.clone(), nonce },
-                None => Remembered::Replica(replica.durable.clone()),
+                Some(nonce) => PersistentState::InDoubt { durable: replica.durable.clone(), nonce },
+                None => PersistentState::Replica(replica.durable.clone()),
             })
         }
-        Participant::Controller(of) => Some(Remembered::Controller(of.registry.clone())),
+        Participant::Controller(of) => Some(PersistentState::Controller(of.registry.clone())),
         Participant::Monitor(_) => None,
     }
 }

@@ -1,6 +1,8 @@
 //! Converts the state of a participant into structured data, for tables and diagrams.
 
-use crate::{AckRule, Durable, Participant, Registry, Remembered, Replica, Role, SingleLeader};
+use crate::{
+    AckRule, Durable, Participant, PersistentState, Registry, Replica, Role, SingleLeader,
+};
 use holdfast_cluster::{Description, Item};
 use holdfast_contract::vocabulary::{Command, Epoch, LogEntry, LogMark, LogPosition, Operation};
 
@@ -12,12 +14,12 @@ pub(super) fn participant(policy: &SingleLeader, participant: &Participant) -> D
     }
 }
 
-pub(super) fn remembered(remembered: &Remembered) -> Description {
-    match remembered {
-        Remembered::Replica(durable) | Remembered::InDoubt { durable, .. } => {
+pub(super) fn persistent(persistent: &PersistentState) -> Description {
+    match persistent {
+        PersistentState::Replica(durable) | PersistentState::InDoubt { durable, .. } => {
             promises(durable).with_items("log", log(durable, LogPosition::ZERO))
         }
-        Remembered::Controller(kept) => registry(kept),
+        PersistentState::Controller(kept) => registry(kept),
     }
 }
 

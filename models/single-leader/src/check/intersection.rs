@@ -5,7 +5,9 @@
 //! is acknowledged too early.
 
 use super::predicates::{log_holds, voter};
-use crate::{Durable, Election, FIRST_LEADER, Participant, Registry, Remembered, SingleLeader};
+use crate::{
+    Durable, Election, FIRST_LEADER, Participant, PersistentState, Registry, SingleLeader,
+};
 use holdfast_cluster::consistency::{OperationId, no_lost_acknowledged_write};
 use holdfast_cluster::{Subject, View, expect_that, properties};
 use holdfast_contract::protocol::Protocol;
@@ -29,7 +31,7 @@ struct Voter<'a> {
 
 /// Checks `elections-meet-write-quorums` for any protocol that is built on this `log`.
 /// `participant` selects the log's part of a replica.
-pub fn quorums_intersect<P: Protocol<Durable = Remembered>>(
+pub fn quorums_intersect<P: Protocol<Durable = PersistentState>>(
     log: &SingleLeader,
     view: &View<'_, P>,
     participant: fn(&P::Replica) -> &Participant,
@@ -49,8 +51,8 @@ pub fn quorums_intersect<P: Protocol<Durable = Remembered>>(
                 voter(it).filter(|it| it.doubt.is_none()).map(|it| (&it.durable, it.leader))
             }
             None => match view.disk(id).written.as_deref() {
-                Some(Remembered::Replica(durable)) => Some((durable, None)),
-                Some(Remembered::Controller(_) | Remembered::InDoubt { .. }) => None,
+                Some(PersistentState::Replica(durable)) => Some((durable, None)),
+                Some(PersistentState::Controller(_) | PersistentState::InDoubt { .. }) => None,
                 None => Some((&empty, None)),
             },
         };

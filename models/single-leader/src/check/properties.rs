@@ -12,7 +12,7 @@ use super::probe::{
     silence_is_counted_anew,
 };
 use super::well_formed::is_well_formed;
-use crate::{Participant, Registry, Remembered, Role, SingleLeader};
+use crate::{Participant, PersistentState, Registry, Role, SingleLeader};
 use holdfast_cluster::consistency::{no_dirty_read, no_lost_acknowledged_write};
 use holdfast_cluster::{Property, Subject, common_properties, properties};
 use holdfast_contract::vocabulary::LogPosition;
@@ -164,7 +164,7 @@ properties! { for SingleLeader;
                     kept.durable().is_some_and(|kept| is_kept(view, id, replica, kept))
                         && kept.doubt() == replica.doubt
                 }
-                (Participant::Controller(controller), Some(Remembered::Controller(kept))) => {
+                (Participant::Controller(controller), Some(PersistentState::Controller(kept))) => {
                     *kept == controller.registry
                 }
                 // It looks at the registry again.

@@ -32,7 +32,7 @@ pub enum Participant {
 /// What a participant has on its disk, and starts from after a crash.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Remembered {
+pub enum PersistentState {
     /// The durable state of a replica.
     Replica(Durable),
     /// The durable state of the controller, which is its record of the leader and the in-sync set.
@@ -46,7 +46,7 @@ pub enum Remembered {
     },
 }
 
-impl Remembered {
+impl PersistentState {
     /// The durable state of a replica, whether or not it is recovering. `None` for the controller.
     #[must_use]
     pub const fn durable(&self) -> Option<&Durable> {

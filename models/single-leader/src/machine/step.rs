@@ -3,7 +3,9 @@
 
 use super::state::{Controller, Durable, Replica, Role};
 use super::step_context::StepContext;
-use crate::{Message, Monitor, Participant, Registry, Remembered, Safeguard, SingleLeader, Timer};
+use crate::{
+    Message, Monitor, Participant, PersistentState, Registry, Safeguard, SingleLeader, Timer,
+};
 use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings};
 #[cfg(feature = "model-checking")]
 use holdfast_contract::renaming::Renamer;
@@ -11,7 +13,7 @@ use holdfast_contract::vocabulary::{ClientId, ReplicaId, Request, Timestamp};
 
 impl Protocol for SingleLeader {
     type Replica = Participant;
-    type Durable = Remembered;
+    type Durable = PersistentState;
     type Message = Message;
     type Timer = Timer;
 
@@ -38,14 +40,14 @@ impl Protocol for SingleLeader {
     fn start(
         &self,
         me: ReplicaId,
-        remembered: Option<&Remembered>,
+        persistent: Option<&PersistentState>,
         now: Timestamp,
         effects: &mut Effects<Self>,
     ) -> Participant {
         if self.controller() == Some(me) {
-            let registry = match remembered {
-                Some(Remembered::Controller(registry)) => registry.clone(),
-                Some(Remembered::Replica(_) | Remembered::InDoubt { .. }) | None => {
+            let registry = match persistent {
+                Some(PersistentState::Controller(registry)) => registry.clone(),
+                Some(PersistentState::Replica(_) | PersistentState::InDoubt { .. }) | None => {
                     Registry::first(self)
                 }
             };
@@ -56,13 +58,13 @@ impl Protocol for SingleLeader {
         if self.second_monitor() == Some(me) {
             return Participant::Monitor(Monitor::start(self, effects));
         }
-        let durable = remembered.and_then(Remembered::durable);
+        let durable = persistent.and_then(PersistentState::durable);
         let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
         let mut replica = Replica::from_durable(durable, now);
-        replica.doubt = remembered.and_then(Remembered::doubt);
+        replica.doubt = persistent.and_then(PersistentState::doubt);
         let mut step = StepContext::new(self, me, now, &mut replica, effects);
         step.skip_impossible_recovery();
-        match remembered {
+        match persistent {
             None => step.start_first(),
             Some(_) => step.start_again(),
         }
@@ -73,16 +75,25 @@ impl Protocol for SingleLeader {
         Participant::Replica(Box::new(replica))
     }
 
-    fn doubting(&self, durable: &Remembered, is_short: bool, nonce: u64) -> Option<Remembered> {
+    fn doubting(
+        &self,
+        durable: &PersistentState,
+        is_short: bool,
+        nonce: u64,
+    ) -> Option<PersistentState> {
         self.doubts(durable, is_short, nonce)
     }
 
-    fn synced(&self, durable: &Remembered) -> Option<Message> {
+    fn synced(&self, durable: &PersistentState) -> Option<Message> {
         self.own_acknowledgement(durable)
     }
 
     #[cfg(feature = "model-checking")]
-    fn half_saved(&self, earlier: &Remembered, later: &Remembered) -> Option<Remembered> {
+    fn half_saved(
+        &self,
+        earlier: &PersistentState,
+        later: &PersistentState,
+    ) -> Option<PersistentState> {
         super::recovery::half_saved::half_saved(self, earlier, later)
     }
 

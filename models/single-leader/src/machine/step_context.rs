@@ -11,7 +11,7 @@ use std::mem;
 
 use super::replay::apply_to;
 use super::state::{Contact, Durable, Replica, Role};
-use crate::{Leader, Message, Persistence, Remembered, SingleLeader, Timer, Truncation};
+use crate::{Leader, Message, Persistence, PersistentState, SingleLeader, Timer, Truncation};
 use holdfast_contract::protocol::{Effects, Persist, Readings, SyncPolicy};
 use holdfast_contract::vocabulary::{
     ClientId, Epoch, LogEntry, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply,
@@ -175,8 +175,8 @@ impl<L> StepContext<'_, L> {
             Persistence::Nothing => return,
         };
         let durable = match self.replica.doubt {
-            Some(nonce) => Remembered::InDoubt { durable: kept, nonce },
-            None => Remembered::Replica(kept),
+            Some(nonce) => PersistentState::InDoubt { durable: kept, nonce },
+            None => PersistentState::Replica(kept),
         };
         self.effects.persist = Some(Persist { durable, sync });
     }

@@ -2,7 +2,7 @@
 
 use holdfast_contract::bench::{Bench, Invariants};
 use holdfast_contract::protocol::Effects;
-use holdfast_single_leader::Remembered;
+use holdfast_single_leader::PersistentState;
 
 use crate::{Certification, Timer};
 
@@ -10,8 +10,8 @@ impl Invariants for Certification {
     fn check(bench: &Bench<Self>, _: &Effects<Self>) {
         if let Some(copy) = bench.copy() {
             let known = match copy.doubt {
-                Some(nonce) => Remembered::InDoubt { durable: copy.durable.clone(), nonce },
-                None => Remembered::Replica(copy.durable.clone()),
+                Some(nonce) => PersistentState::InDoubt { durable: copy.durable.clone(), nonce },
+                None => PersistentState::Replica(copy.durable.clone()),
             };
             assert_eq!(bench.disk, Some(known), "the durable state is persisted");
         }

@@ -9,7 +9,7 @@ use holdfast_cluster::{
     Description, Item, Narrate, Property, View, Violation, derived_kinds, named,
 };
 use holdfast_contract::vocabulary::{Author, Operation, ReplicaId, StateMachine};
-use holdfast_single_leader::{Remembered, SingleLeader};
+use holdfast_single_leader::{PersistentState, SingleLeader};
 
 impl Narrate for Certification {
     derived_kinds!();
@@ -49,7 +49,7 @@ impl Narrate for Certification {
             .with_items("shows", shown.map(|(key, value)| Item::new(format!("{key} = {value}"))))
     }
 
-    fn describe_durable(&self, durable: &Remembered) -> Description {
+    fn describe_durable(&self, durable: &PersistentState) -> Description {
         self.log.describe_durable(durable)
     }
 

@@ -10,7 +10,7 @@ use holdfast_contract::vocabulary::{
     ReplicaSet, StateMachine,
 };
 use holdfast_single_leader::recovering::Side;
-use holdfast_single_leader::{Durable, Remembered};
+use holdfast_single_leader::{Durable, PersistentState};
 
 pub(crate) type Moment<'a> = View<'a, Certification>;
 
@@ -18,7 +18,7 @@ pub(crate) type Moment<'a> = View<'a, Certification>;
 pub(crate) fn memories<'a>(view: &Moment<'a>) -> impl Iterator<Item = &'a Durable> {
     view.ids().filter_map(|id| match (view.replica(id), view.disk(id).written.as_deref()) {
         (Some(replica), _) => replica.copy().map(|copy| &copy.durable),
-        (None, kept) => kept.and_then(Remembered::durable),
+        (None, kept) => kept.and_then(PersistentState::durable),
     })
 }
 

@@ -7,11 +7,11 @@ use super::state::Replica;
 use crate::{Certification, Message, Timer};
 use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings};
 use holdfast_contract::vocabulary::{Author, Outcome, ReplicaId, Reply, Timestamp, Token};
-use holdfast_single_leader::{Remembered, SingleLeader};
+use holdfast_single_leader::{PersistentState, SingleLeader};
 
 impl Protocol for Certification {
     type Replica = Replica;
-    type Durable = Remembered;
+    type Durable = PersistentState;
     type Message = Message;
     type Timer = Timer;
 
@@ -34,12 +34,12 @@ impl Protocol for Certification {
     fn start(
         &self,
         me: ReplicaId,
-        remembered: Option<&Remembered>,
+        persistent: Option<&PersistentState>,
         now: Timestamp,
         effects: &mut Effects<Self>,
     ) -> Replica {
         let mut of_log = Effects::none();
-        let log = self.log.start(me, remembered, now, &mut of_log);
+        let log = self.log.start(me, persistent, now, &mut of_log);
         let (asked, pending, ends) = Default::default();
         let mut replica = Replica { log, asked, pending, ends };
         let mut step = StepContext::new(self, me, Readings::new(now, 0), &mut replica, effects);
@@ -48,16 +48,25 @@ impl Protocol for Certification {
         replica
     }
 
-    fn doubting(&self, durable: &Remembered, is_short: bool, nonce: u64) -> Option<Remembered> {
+    fn doubting(
+        &self,
+        durable: &PersistentState,
+        is_short: bool,
+        nonce: u64,
+    ) -> Option<PersistentState> {
         self.log.doubting(durable, is_short, nonce)
     }
 
-    fn synced(&self, durable: &Remembered) -> Option<Message> {
+    fn synced(&self, durable: &PersistentState) -> Option<Message> {
         self.log.synced(durable).map(Message::Log)
     }
 
     #[cfg(feature = "model-checking")]
-    fn half_saved(&self, earlier: &Remembered, later: &Remembered) -> Option<Remembered> {
+    fn half_saved(
+        &self,
+        earlier: &PersistentState,
+        later: &PersistentState,
+    ) -> Option<PersistentState> {
         self.log.half_saved(earlier, later)
     }
 

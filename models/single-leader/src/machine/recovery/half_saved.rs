@@ -1,16 +1,16 @@
 //! Models a crash in the middle of a save. A save may write several files, and these functions
 //! compute the state that a replica finds if only the first file was written.
 
-use crate::{Durable, Part, Remembered, SAVING_ORDER, Safeguard, SingleLeader};
+use crate::{Durable, Part, PersistentState, SAVING_ORDER, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{Log, LogMark, LogPosition, Sequence, StateMachine};
 
 /// The state on disk after a crash between the two writes that replace `earlier` by `later`, or
 /// `None` if that save is atomic. See [`holdfast_contract::protocol::Protocol::half_saved`].
 pub(crate) fn half_saved(
     policy: &SingleLeader,
-    earlier: &Remembered,
-    later: &Remembered,
-) -> Option<Remembered> {
+    earlier: &PersistentState,
+    later: &PersistentState,
+) -> Option<PersistentState> {
     let (was, is) = (earlier.durable()?, later.durable()?);
     let durable = if was.snapshot == is.snapshot {
         half_appended(policy, was, is)?
@@ -18,8 +18,8 @@ pub(crate) fn half_saved(
         half_replaced(policy, was, is)
     };
     Some(match later.doubt() {
-        Some(nonce) => Remembered::InDoubt { durable, nonce },
-        None => Remembered::Replica(durable),
+        Some(nonce) => PersistentState::InDoubt { durable, nonce },
+        None => PersistentState::Replica(durable),
     })
 }
 

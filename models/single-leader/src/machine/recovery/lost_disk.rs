@@ -29,7 +29,7 @@
 use crate::machine::step_context::Leading;
 use crate::machine::step_context::StepContext;
 use crate::{
-    AckRule, Election, Message, Progress, Rejoin, Remembered, Replica, Safeguard, SingleLeader,
+    AckRule, Election, Message, PersistentState, Progress, Rejoin, Replica, Safeguard, SingleLeader,
 };
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
@@ -91,11 +91,11 @@ impl SingleLeader {
     ///   the initial members name fewer than three replicas.
     pub(crate) fn doubts(
         &self,
-        remembered: &Remembered,
+        persistent: &PersistentState,
         is_short: bool,
         nonce: u64,
-    ) -> Option<Remembered> {
-        let durable = remembered.durable()?;
+    ) -> Option<PersistentState> {
+        let durable = persistent.durable()?;
         // A cluster that has never had three members would stop at every restart.
         let is_large = self.members.len().max(durable.members().len()) >= 3;
         let doubts = match self.rejoin {
@@ -106,7 +106,7 @@ impl SingleLeader {
         // Acknowledgements carry the counter `incarnation`. Raise it above any value that a leader
         // has seen, so that the leader discards the acknowledgements from before the data loss.
         durable.incarnation = durable.incarnation.saturating_add(1).max(nonce);
-        Some(Remembered::InDoubt { durable, nonce })
+        Some(PersistentState::InDoubt { durable, nonce })
     }
 
     /// Whether `replica` may have lost data, given that it acknowledged `position` earlier in its
@@ -161,9 +161,9 @@ impl StepContext<'_> {
         // Each recovery needs an unused number (nonce). This one is unused, because every recovery
         // raises the counter `incarnation` to at least its own nonce.
         let nonce = incarnation.saturating_add(1);
-        let remembered = Remembered::Replica(self.replica.durable.clone());
-        if let Some(Remembered::InDoubt { durable, nonce }) =
-            self.policy.doubts(&remembered, true, nonce)
+        let persistent = PersistentState::Replica(self.replica.durable.clone());
+        if let Some(PersistentState::InDoubt { durable, nonce }) =
+            self.policy.doubts(&persistent, true, nonce)
         {
             (self.replica.durable, self.replica.doubt) = (durable, Some(nonce));
             self.keep(SyncPolicy::BeforeRelease);

@@ -25,7 +25,7 @@ use holdfast_contract::vocabulary::{
 use holdfast_prove::refinement::{Refinement, Side, Thing};
 
 use crate::{
-    AckRule, Durable, Leader, Message, Participant, PendingRead, PendingUpdate, Remembered,
+    AckRule, Durable, Leader, Message, Participant, PendingRead, PendingUpdate, PersistentState,
     Replica, Role, SingleLeader,
 };
 use holdfast_theorems::single_leader::in_sync::IN_SYNC_SET;
@@ -160,9 +160,9 @@ impl<'a> Machine<'a> {
             Participant::Replica(replica) | Participant::Witness(replica) => Some(&**replica),
             Participant::Controller(_) | Participant::Monitor(_) => None,
         });
-        let written = place.disk.written.as_deref().and_then(Remembered::durable)?;
-        let synced = place.disk.synced.as_deref().and_then(Remembered::durable)?;
-        let nonce = place.disk.synced.as_deref().and_then(Remembered::doubt);
+        let written = place.disk.written.as_deref().and_then(PersistentState::durable)?;
+        let synced = place.disk.synced.as_deref().and_then(PersistentState::durable)?;
+        let nonce = place.disk.synced.as_deref().and_then(PersistentState::doubt);
         Some(Self { replica, durable: replica.map_or(written, |it| &it.durable), synced, nonce })
     }
 

@@ -11,7 +11,7 @@ use holdfast_prove::refinement::Side;
 
 use super::Step;
 use super::things::Things;
-use crate::{AckRule, FIRST_EPOCH, Leader, Registry, Remembered, SingleLeader};
+use crate::{AckRule, FIRST_EPOCH, Leader, PersistentState, Registry, SingleLeader};
 
 /// A step of the registry's controller.
 pub(super) fn take(
@@ -45,8 +45,8 @@ pub(super) fn take(
 
 fn stored(place: &Place<SingleLeader>) -> Option<&Registry> {
     match place.disk.synced.as_deref()? {
-        Remembered::Controller(registry) => Some(registry),
-        Remembered::Replica(_) | Remembered::InDoubt { .. } => None,
+        PersistentState::Controller(registry) => Some(registry),
+        PersistentState::Replica(_) | PersistentState::InDoubt { .. } => None,
     }
 }
 

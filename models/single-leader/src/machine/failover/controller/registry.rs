@@ -10,7 +10,7 @@
 use std::collections::BTreeMap;
 
 use crate::{
-    AckRule, Controller, Election, FIRST_EPOCH, FIRST_LEADER, Message, Registry, Remembered,
+    AckRule, Controller, Election, FIRST_EPOCH, FIRST_LEADER, Message, PersistentState, Registry,
     Safeguard, SingleLeader, Timer,
 };
 use holdfast_contract::protocol::{Effects, Input, Persist, SyncPolicy};
@@ -301,7 +301,7 @@ impl Controller {
     }
 
     pub(crate) fn keep(&self, effects: &mut Effects<SingleLeader>) {
-        let durable = Remembered::Controller(self.registry.clone());
+        let durable = PersistentState::Controller(self.registry.clone());
         effects.persist = Some(Persist { durable, sync: SyncPolicy::BeforeRelease });
     }
 }
