@@ -6,8 +6,8 @@ use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::vocabulary::{
-    ClientId, Key, Operation, Outcome, Refusal, ReplicaId, Request, RequestId, Terms, Timestamp,
-    Token, Value,
+    ClientId, Key, Operation, Outcome, Refusal, ReplicaId, Request, RequestId, RequestOptions,
+    Timestamp, Token, Value,
 };
 
 /// The answers of the first replica to each of `operations`.
@@ -16,7 +16,7 @@ fn answers<P: Protocol>(protocol: &P, operations: &[Operation]) -> Vec<Vec<Outco
     let mut replica = protocol.start(me, None, now, &mut Effects::none());
     let mut answers = Vec::new();
     for (operation, id) in operations.iter().zip(1..) {
-        let (token, terms) = (Token::default(), Terms::default());
+        let (token, terms) = (Token::default(), RequestOptions::default());
         let request = Request { id: RequestId(id), token, terms, operation: operation.clone() };
         let mut effects = Effects::none();
         let input = Input::Request { from: ClientId(0), request };

@@ -29,24 +29,24 @@ pub(crate) trait Loop: Any + Send {
 pub(crate) struct Loan {
     /// The loop's poller, which is readable while the loop has events.
     pub(crate) poller: OnceLock<Registry>,
-    terms: Mutex<Terms>,
+    terms: Mutex<Agreement>,
 }
 
 #[derive(Default)]
-pub(crate) struct Terms {
+pub(crate) struct Agreement {
     pub(crate) lent: Option<Box<dyn Loop>>,
     /// Until when the gateway attends to the loop.
     pub(crate) until: Option<Instant>,
 }
 
-impl Terms {
+impl Agreement {
     pub(crate) fn hold_at(&self, now: Instant) -> bool {
         self.until.is_some_and(|until| now < until)
     }
 }
 
 impl Loan {
-    pub(crate) fn terms(&self) -> MutexGuard<'_, Terms> {
+    pub(crate) fn terms(&self) -> MutexGuard<'_, Agreement> {
         self.terms.lock().expect("the event loop has not panicked on the gateway's thread")
     }
 

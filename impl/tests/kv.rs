@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use crate::support::cluster::Cluster;
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_models::vocabulary::{Context, Dot, Key, Outcome, ReplicaId, Reply, Terms};
+use holdfast_models::vocabulary::{Context, Dot, Key, Outcome, ReplicaId, Reply, RequestOptions};
 use holdfast_node::gateway::{Config, Gateway, Seals, Sockets};
 use holdfast_node::hosted::{Coordination, Service};
 use holdfast_node::native::{ClientKey, context_token};
@@ -81,7 +81,7 @@ fn an_indeterminate_update_has_an_exit_code_of_its_own() {
 }
 
 /// The request terms that `kv` sends with an update. The test acknowledges it.
-fn terms(arguments: &str) -> Terms {
+fn terms(arguments: &str) -> RequestOptions {
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a port is free");
     let client = socket.local_addr().ok().map(Into::into);
     let status = Status::new("test".to_owned(), ReplicaId(0), 1);
@@ -114,7 +114,7 @@ fn puts_and_deletes_carry_the_context_of_their_token() {
     let token = context_token(&Key::from("x"), &context);
     for command in ["put x 1", "delete x"] {
         let terms = terms(&format!("{command} --context {token}"));
-        assert_eq!(terms, Terms::knowing(context.clone()), "kv {command}");
+        assert_eq!(terms, RequestOptions::knowing(context.clone()), "kv {command}");
     }
 }
 

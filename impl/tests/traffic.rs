@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use holdfast_models::single_leader::{Durable, Participant, SingleLeader};
 use holdfast_models::vocabulary::{
-    ClientId, Key, LogPosition, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Terms,
-    Token, Value,
+    ClientId, Key, LogPosition, Operation, Outcome, ReplicaId, Reply, Request, RequestId,
+    RequestOptions, Token, Value,
 };
 use holdfast_node::config::{Keys, Limits, Secret, Timers};
 use holdfast_node::disk::{Disk, DiskIdentity, FaultyDisk, Store, Writing};
@@ -96,7 +96,8 @@ impl Cluster {
 
     fn submit(&mut self, client: ClientId, operation: Operation) {
         self.requests += 1;
-        let (id, token, terms) = (RequestId(self.requests), Token::default(), Terms::default());
+        let (id, token, terms) =
+            (RequestId(self.requests), Token::default(), RequestOptions::default());
         let request = Request { id, token, operation, terms };
         let answers = Arc::clone(&self.answers);
         let answer = Box::new(move |reply: Reply, _| {

@@ -175,8 +175,8 @@ pub mod trial {
 pub mod vocabulary {
     pub use holdfast_contract::vocabulary::{
         ClientId, Clocks, Context, Deadline, Dot, Edit, Key, LogPosition, Operation, Outcome,
-        Place, Refusal, ReplicaId, ReplicaSet, Reply, Request, RequestId, Terms, Timestamp, Token,
-        Value,
+        Place, Refusal, ReplicaId, ReplicaSet, Reply, Request, RequestId, RequestOptions as Terms,
+        Timestamp, Token, Value,
     };
 }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use holdfast_models::protocol::Protocol;
 use holdfast_models::single_leader::{AckRule, Persistence, SingleLeader};
 use holdfast_models::vocabulary::{
-    Key, Operation, Outcome, Request, RequestId, Terms, Token, Value,
+    Key, Operation, Outcome, Request, RequestId, RequestOptions, Token, Value,
 };
 
 use super::*;
@@ -104,7 +104,7 @@ fn run(mistake: Bug) -> Result<Joined, Disagreement> {
         let now = Moment(0) + Duration::from_millis(20) * round;
         for (client, node) in (1..).zip(&mut nodes[..2]) {
             let operation = Operation::Write { key: Key::from("x"), value: Value::from("1") };
-            let (token, terms) = (Token::default(), Terms::default());
+            let (token, terms) = (Token::default(), RequestOptions::default());
             let request = Request { id: RequestId(round.into()), token, operation, terms };
             node.submit(
                 Submission {

@@ -153,7 +153,7 @@ mod tests {
     use holdfast_models::protocol::{Input, Protocol};
     use holdfast_models::single_leader::{Message, Participant, Persistence, SingleLeader, Timer};
     use holdfast_models::vocabulary::{
-        Key, Operation, Request, RequestId, Terms, Timestamp, Token, Value,
+        Key, Operation, Request, RequestId, RequestOptions, Timestamp, Token, Value,
     };
 
     use super::*;
@@ -181,7 +181,7 @@ mod tests {
             id: RequestId(u64::MAX),
             token: Token::default(),
             operation,
-            terms: Terms::default(),
+            terms: RequestOptions::default(),
         };
         Input::Request { from: ClientId(u64::MAX - id), request }
     }

@@ -19,7 +19,7 @@ use holdfast_models::single_leader::{
 };
 use holdfast_models::vocabulary::{
     ClientId, Epoch, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId, Reply, Request,
-    RequestId, Terms, Token, Value,
+    RequestId, RequestOptions, Token, Value,
 };
 
 use super::*;
@@ -56,7 +56,7 @@ fn on<P: Hosted, D: Disk>(
 fn write(client: u64, length: usize, answer: impl FnOnce(Reply) + Send + 'static) -> Submission {
     let key = Key::from(client.to_string().as_str());
     let operation = Operation::Write { key, value: Value::from("v".repeat(length).as_str()) };
-    let (token, terms) = (Token::default(), Terms::default());
+    let (token, terms) = (Token::default(), RequestOptions::default());
     let request = Request { id: RequestId(1), token, operation, terms };
     Submission {
         client: ClientId(client),

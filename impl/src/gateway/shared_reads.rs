@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{Operation, Terms, Token};
+use holdfast_models::vocabulary::{Operation, RequestOptions, Token};
 
 use super::wanted::{Finished, Owner, Wanted};
 use crate::hosted::{Coordination, Service};
@@ -18,7 +18,7 @@ use crate::native::Failure;
 /// wait.
 const MOST_FETCHES: usize = 4;
 
-type Read = Arc<(Operation, Terms)>;
+type Read = Arc<(Operation, RequestOptions)>;
 
 pub(super) struct SharedReads {
     service: Service,

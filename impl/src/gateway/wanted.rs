@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, Terms, Token};
+use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, RequestOptions, Token};
 
 use super::pipeline::Place;
 use crate::hosted::Found;
@@ -66,7 +66,7 @@ pub(super) struct Wanted {
     /// The session token of the connection.
     pub(super) seen: Token,
     /// The operation's quorums and causal context.
-    pub(super) terms: Terms,
+    pub(super) terms: RequestOptions,
     /// The deadline of its command, unless that begins now.
     pub(super) deadline: Option<Instant>,
 }

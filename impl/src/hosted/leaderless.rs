@@ -252,7 +252,7 @@ const LOOKS: u32 = 4;
 #[cfg(test)]
 mod tests {
     use holdfast_models::leaderless::Agreement;
-    use holdfast_models::vocabulary::{Operation, RequestId, Terms};
+    use holdfast_models::vocabulary::{Operation, RequestId, RequestOptions};
 
     use super::*;
 
@@ -267,15 +267,15 @@ mod tests {
         };
         let read = || Operation::Read { key: Key::from("x") };
         let add = || Operation::Add { key: Key::from("x"), amount: 1 };
-        let quorum = |of| Terms { read_quorum: Some(of), ..Terms::default() };
+        let quorum = |of| RequestOptions { read_quorum: Some(of), ..RequestOptions::default() };
         let refused = Err(Refusal::Unsupported);
         assert_eq!(policy.admits(&asked(read(), quorum(3))), Ok(()));
         for quorum in [quorum(0), quorum(4)] {
             assert_eq!(policy.admits(&asked(read(), quorum)), refused);
         }
-        assert_eq!(policy.admits(&asked(add(), Terms::default())), refused);
+        assert_eq!(policy.admits(&asked(add(), RequestOptions::default())), refused);
         let agreed = Leaderless { agreement: Agreement::Conditional, ..policy };
-        assert_eq!(agreed.admits(&asked(add(), Terms::default())), Ok(()));
+        assert_eq!(agreed.admits(&asked(add(), RequestOptions::default())), Ok(()));
         assert_eq!(agreed.admits(&asked(read(), quorum(1))), refused);
     }
 

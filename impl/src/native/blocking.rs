@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::vocabulary::{
     ClientId, Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId,
-    Terms, Token,
+    RequestOptions, Token,
 };
 
 use crate::hosted::Coordination;
@@ -125,7 +125,7 @@ impl Client {
     /// If there is no outcome. Only [`Failure::Indeterminate`] leaves open whether an update took
     /// effect.
     pub fn perform(&mut self, operation: Operation, patience: Duration) -> Result<Heard, Failure> {
-        self.perform_on(Terms::knowing(Context::default()), operation, patience)
+        self.perform_on(RequestOptions::knowing(Context::default()), operation, patience)
     }
 
     /// Like [`Self::perform`], with options for this request, such as its quorums.
@@ -134,7 +134,7 @@ impl Client {
     /// As [`Self::perform`].
     pub fn perform_on(
         &mut self,
-        terms: Terms,
+        terms: RequestOptions,
         operation: Operation,
         patience: Duration,
     ) -> Result<Heard, Failure> {
@@ -264,12 +264,12 @@ impl Client {
         operation: Operation,
         patience: Duration,
     ) -> Result<Reply, Failure> {
-        self.ask_once_on(Terms::knowing(Context::default()), whom, operation, patience)
+        self.ask_once_on(RequestOptions::knowing(Context::default()), whom, operation, patience)
     }
 
     pub(crate) fn ask_once_on(
         &mut self,
-        terms: Terms,
+        terms: RequestOptions,
         whom: ReplicaId,
         operation: Operation,
         patience: Duration,
@@ -331,7 +331,7 @@ impl Client {
     fn request(
         &mut self,
         operation: Operation,
-        terms: Terms,
+        terms: RequestOptions,
         deadline: Instant,
     ) -> Result<(Body, RequestId), Failure> {
         if !fits(&operation) {

@@ -208,7 +208,7 @@ pub(crate) fn fits_answer(outcome: &Outcome) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::vocabulary::{Key, Terms, Token};
+    use holdfast_models::vocabulary::{Key, RequestOptions, Token};
 
     use super::super::ClientKey;
     use super::*;
@@ -218,7 +218,7 @@ mod tests {
             id: RequestId(u64::MAX),
             token: Token::default(),
             operation,
-            terms: Terms::default(),
+            terms: RequestOptions::default(),
         };
         Body::Ask { client: ClientId(u64::MAX), request }
     }

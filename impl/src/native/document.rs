@@ -8,7 +8,9 @@
 use std::collections::VecDeque;
 
 use holdfast_models::multi_leader::convergent::Convergent;
-use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Place, Terms, Value};
+use holdfast_models::vocabulary::{
+    Context, Edit, Key, Operation, Outcome, Place, RequestOptions, Value,
+};
 
 use super::cursor::Cursor;
 
@@ -128,13 +130,13 @@ impl Document {
     /// The next request to the node: the first unsent edit, or else a read. Edits wait until the
     /// node has all updates that the author has seen, since it would refuse them.
     #[must_use]
-    pub fn next(&self) -> (Terms, Operation, Typed) {
+    pub fn next(&self) -> (RequestOptions, Operation, Typed) {
         let key = self.key.clone();
         let operation = match self.pending.front().filter(|_| !self.is_ahead) {
             Some(edit) => Operation::Edit { key, edit: edit.clone() },
             None => Operation::Read { key },
         };
-        (Terms::knowing(self.context.clone()), operation, Typed(self.typed))
+        (RequestOptions::knowing(self.context.clone()), operation, Typed(self.typed))
     }
 
     /// Handles the answer to the request from the moment `at`. The screen shows the node's text,

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::single_leader::{Election, FIRST_LEADER};
 use holdfast_models::vocabulary::{
-    Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Terms,
+    Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, RequestOptions,
 };
 
 use super::Client;
@@ -39,7 +39,7 @@ pub trait Operator {
     fn ask(
         &mut self,
         whom: ReplicaId,
-        asked: (&Operation, &Terms),
+        asked: (&Operation, &RequestOptions),
         patience: Duration,
     ) -> Option<Reply>;
 
@@ -119,8 +119,8 @@ impl Procedure {
                 new.0
             ));
         }
-        let usual = Terms::knowing(Context::default());
-        let mut step = |operation: Operation, terms: &Terms, gives_way: GivesWay<'_>| {
+        let usual = RequestOptions::knowing(Context::default());
+        let mut step = |operation: Operation, terms: &RequestOptions, gives_way: GivesWay<'_>| {
             let ending = change(operator, (&operation, terms), deadline, gives_way)?;
             if ending == Ending::Done {
                 done(&operation);
@@ -131,7 +131,7 @@ impl Procedure {
         let ending: Result<_, String> = match self {
             Self::Join(new) => step(Operation::AddReplica(new), &usual, never),
             Self::Leave { member, is_forced } => {
-                let terms = Terms { forced: is_forced, ..usual };
+                let terms = RequestOptions { forced: is_forced, ..usual };
                 step(Operation::RemoveReplica(member), &terms, never)
             }
             Self::Replace { lost, new } => {
@@ -146,7 +146,7 @@ impl Procedure {
                     Ending::Done => Ending::Done,
                     Ending::GaveWay => step(
                         Operation::RemoveReplica(lost),
-                        &Terms { forced: true, ..usual.clone() },
+                        &RequestOptions { forced: true, ..usual.clone() },
                         never,
                     )?,
                 };
@@ -195,14 +195,14 @@ fn runs(operator: &mut dyn Operator, replica: ReplicaId, deadline: Instant) -> b
 
 fn answers(operator: &mut dyn Operator, replica: ReplicaId) -> bool {
     let (nothing, terms) =
-        (Operation::Read { key: Key::from("") }, Terms::knowing(Context::default()));
+        (Operation::Read { key: Key::from("") }, RequestOptions::knowing(Context::default()));
     operator.ask(replica, (&nothing, &terms), PATIENCE).is_some()
 }
 
 /// Sends a change to the leader until it is done. Repeating one changes nothing.
 fn change(
     operator: &mut dyn Operator,
-    (change, terms): (&Operation, &Terms),
+    (change, terms): (&Operation, &RequestOptions),
     deadline: Instant,
     gives_way: GivesWay<'_>,
 ) -> Result<Ending, String> {
@@ -272,7 +272,7 @@ impl Operator for Client {
     fn ask(
         &mut self,
         whom: ReplicaId,
-        (operation, terms): (&Operation, &Terms),
+        (operation, terms): (&Operation, &RequestOptions),
         patience: Duration,
     ) -> Option<Reply> {
         self.ask_once_on(terms.clone(), whom, operation.clone(), patience).ok()

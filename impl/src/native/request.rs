@@ -1,7 +1,7 @@
 //! The layout of a request in the client protocol. Programs rely on it, so it does not change with
 //! the type [`Request`].
 
-use holdfast_models::vocabulary::{Operation, Request, Terms, Timed};
+use holdfast_models::vocabulary::{Operation, Request, RequestOptions, Timed};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The read quorum by which a client forces a removal.
@@ -9,7 +9,7 @@ const FORCED: Option<u8> = Some(1);
 
 pub(super) fn serialize<S: Serializer>(request: &Request, to: S) -> Result<S::Ok, S::Error> {
     let Request { id, token, operation, terms } = request;
-    let Terms { write_quorum, read_quorum, context, forced } = terms;
+    let RequestOptions { write_quorum, read_quorum, context, forced } = terms;
     let read_quorum = if *forced { FORCED } else { *read_quorum };
     (id, token, operation, write_quorum, read_quorum, context).serialize(to)
 }
@@ -24,7 +24,7 @@ pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Request,
         id,
         token,
         operation,
-        terms: Terms { write_quorum, read_quorum, context, forced },
+        terms: RequestOptions { write_quorum, read_quorum, context, forced },
     })
 }
 
@@ -41,14 +41,14 @@ mod tests {
     use super::*;
     use crate::native::Body;
 
-    fn ask(operation: Operation, terms: Terms) -> Body {
+    fn ask(operation: Operation, terms: RequestOptions) -> Body {
         let request = Request { terms, ..Request::new(RequestId(1), operation) };
         Body::Ask { client: ClientId(7), request }
     }
 
     #[test]
     fn a_forced_removal_has_the_documented_bytes() {
-        let forced = Terms { forced: true, ..Terms::default() };
+        let forced = RequestOptions { forced: true, ..RequestOptions::default() };
         let body = ask(Operation::RemoveReplica(ReplicaId(2)), forced);
         let bytes = [2, 7, 1, 0, 6, 2, 0, 1, 1, 0];
         assert_eq!(postcard::to_extend(&body, Vec::new()), Ok(bytes.to_vec()));
@@ -60,6 +60,9 @@ mod tests {
         let bytes = [2, 7, 1, 0, 12, 8, 0, 1, b'k', 0, 3, 5, 0, 0, 0, 0, 0];
         let (key, until, only) = ("k".into(), Until::After(5), Only::Always);
         let timed = Timed { key, value: None, until, only, tells: false };
-        assert_eq!(postcard::from_bytes(&bytes), Ok(ask(timed.operation(), Terms::default())));
+        assert_eq!(
+            postcard::from_bytes(&bytes),
+            Ok(ask(timed.operation(), RequestOptions::default()))
+        );
     }
 }

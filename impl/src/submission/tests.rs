@@ -4,7 +4,7 @@
 use std::sync::atomic::AtomicUsize;
 
 use super::*;
-use holdfast_models::vocabulary::{Key, Operation, RequestId, Terms, Token};
+use holdfast_models::vocabulary::{Key, Operation, RequestId, RequestOptions, Token};
 
 fn status() -> Status {
     Status::new("test".to_owned(), ReplicaId(0), 1)
@@ -12,8 +12,12 @@ fn status() -> Status {
 
 fn submission() -> Submission {
     let operation = Operation::Read { key: Key::from("x") };
-    let request =
-        Request { id: RequestId(1), token: Token::default(), operation, terms: Terms::default() };
+    let request = Request {
+        id: RequestId(1),
+        token: Token::default(),
+        operation,
+        terms: RequestOptions::default(),
+    };
     Submission { client: ClientId(1), request, answer: Box::new(|_, _| ()), after: None }
 }
 

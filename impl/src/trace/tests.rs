@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::single_leader::{Participant, SingleLeader, Timer};
 use holdfast_models::vocabulary::{
-    Key, LogPosition, Operation, Outcome, Reply, RequestId, Terms, Token, Value,
+    Key, LogPosition, Operation, Outcome, Reply, RequestId, RequestOptions, Token, Value,
 };
 
 use super::*;
@@ -37,7 +37,7 @@ fn write(request: u64, value: &str) -> Input<SingleLeader> {
         id: RequestId(request),
         token: Token::default(),
         operation,
-        terms: Terms::default(),
+        terms: RequestOptions::default(),
     };
     Input::Request { from: ClientId(1), request }
 }

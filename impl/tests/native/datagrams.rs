@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{
-    ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Terms, Token,
+    ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, RequestOptions, Token,
 };
 use holdfast_node::gateway::Counter;
 use holdfast_node::hosted::Coordination;
@@ -48,7 +48,8 @@ fn request(raw: &Raw, operation: Operation) -> (ClientId, Request) {
         panic!("no client")
     };
     let id = numbers.take().expect("there are numbers");
-    let request = Request { id, token: Token::default(), operation, terms: Terms::default() };
+    let request =
+        Request { id, token: Token::default(), operation, terms: RequestOptions::default() };
     (numbers.client(), request)
 }
 

@@ -4,7 +4,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::time::Duration;
 
-use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, Terms, Value};
+use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, RequestOptions, Value};
 use holdfast_node::native::{Client, Failure};
 
 use crate::processes::cluster::{LIMIT, Processes, run};
@@ -195,7 +195,8 @@ fn a_native_write_without_a_context_replaces_no_sibling() {
     let mut client = processes.client();
     for value in ["1", "2"] {
         let write = Operation::Write { key: Key::from("x"), value: Value::from(value) };
-        let heard = client.perform_on(Terms::default(), write, PATIENCE).expect("it is stored");
+        let heard =
+            client.perform_on(RequestOptions::default(), write, PATIENCE).expect("it is stored");
         assert_eq!(heard.outcome, Outcome::Done);
         assert!(!heard.context.is_empty(), "it is told what it knows now");
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use holdfast_models::vocabulary::{
     ClientId, Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId,
-    Terms, Token,
+    RequestOptions, Token,
 };
 use holdfast_node::hosted::Coordination;
 use holdfast_node::moment::Moment;
@@ -110,7 +110,7 @@ impl Client {
         self.next += 1;
         let known = operation.key().filter(|_| is_knowing).and_then(|key| self.contexts.get(key));
         let context = Some(known.cloned().unwrap_or_default());
-        let terms = Terms { write_quorum, read_quorum, context, forced: false };
+        let terms = RequestOptions { write_quorum, read_quorum, context, forced: false };
         let id = RequestId(self.next as u64);
         let request = Request { id, token: self.token, operation, terms };
         self.asking = Some(Asking {

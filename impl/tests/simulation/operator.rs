@@ -2,7 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_models::vocabulary::{Operation, ReplicaId, ReplicaSet, Reply, Request, Terms, Token};
+use holdfast_models::vocabulary::{
+    Operation, ReplicaId, ReplicaSet, Reply, Request, RequestOptions, Token,
+};
 use holdfast_node::native::{Body, ClientKey, Numbers, Operator, Procedure};
 
 use super::cluster::{NAME, Simulation, cluster};
@@ -139,7 +141,7 @@ impl<P: Subject> Operator for OperatedCluster<'_, P> {
     fn ask(
         &mut self,
         whom: ReplicaId,
-        (operation, terms): (&Operation, &Terms),
+        (operation, terms): (&Operation, &RequestOptions),
         patience: Duration,
     ) -> Option<Reply> {
         if self.numbers.is_none() {

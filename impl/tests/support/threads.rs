@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use crate::support::ports::free_port;
 use holdfast_models::vocabulary::{
-    ClientId, Operation, Outcome, ReplicaId, Request, RequestId, Terms, Token,
+    ClientId, Operation, Outcome, ReplicaId, Request, RequestId, RequestOptions, Token,
 };
 use holdfast_node::config::{Cluster, Keys};
 use holdfast_node::disk::DiskError;
@@ -90,7 +90,7 @@ impl Threads {
             id: RequestId(request),
             token: Token::default(),
             operation,
-            terms: Terms::default(),
+            terms: RequestOptions::default(),
         };
         let client = ClientId(client);
         let answer_to = Box::new(move |reply, _| drop(heard.try_send(reply)));
@@ -155,7 +155,7 @@ pub(crate) fn load(
             id: RequestId(index),
             token: Token::default(),
             operation: operation(client, index),
-            terms: Terms::default(),
+            terms: RequestOptions::default(),
         };
         let (heard, done) = (heard.clone(), Arc::clone(&done));
         let answer = Box::new(move |reply: holdfast_models::vocabulary::Reply, _| {

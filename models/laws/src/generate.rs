@@ -9,7 +9,7 @@ use holdfast_contract::protocol::Choices;
 use holdfast_contract::recovery::{Attempt, RecoveryMessage, Round};
 use holdfast_contract::vocabulary::{
     Author, ClientId, Context, Dot, Edit, Executed, Key, LogPosition, Only, Operation, Outcome,
-    Place, ReplicaId, Request, RequestId, Terms, Timed, Token, Until, Value,
+    Place, ReplicaId, Request, RequestId, RequestOptions, Timed, Token, Until, Value,
 };
 use proptest::collection::vec;
 use proptest::option;
@@ -131,7 +131,7 @@ pub fn requests() -> impl Strategy<Value = Request> {
     let quorums = || option::weighted(0.1, 0..5_u8);
     let terms =
         (quorums(), quorums(), option::weighted(0.2, contexts()), proptest::bool::weighted(0.05))
-            .prop_map(|(write_quorum, read_quorum, context, forced)| Terms {
+            .prop_map(|(write_quorum, read_quorum, context, forced)| RequestOptions {
                 write_quorum,
                 read_quorum,
                 context,

@@ -12,7 +12,7 @@ use std::fmt::{self, Debug, Write};
 
 use holdfast_contract::protocol::{Input, Protocol, Readings};
 use holdfast_contract::vocabulary::{
-    Deadline, Edit, Key, Operation, Request, Reserved, Terms, Timed, Token, Value,
+    Deadline, Edit, Key, Operation, Request, RequestOptions, Reserved, Timed, Token, Value,
 };
 
 /// A longer key or value is long.
@@ -44,7 +44,7 @@ pub fn listed<'a>(list: &'a str, protocol: &str) -> impl Iterator<Item = &'a str
 }
 
 fn of_request(Request { id: _, token, operation, terms }: &Request) -> (String, Vec<String>) {
-    let Terms { write_quorum, read_quorum, context, forced } = terms;
+    let RequestOptions { write_quorum, read_quorum, context, forced } = terms;
     let options = [
         (*token != Token::default(), "token"),
         (*forced, "forced"),

@@ -16,7 +16,7 @@ use holdfast_cluster::judging::{Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{CONVERGENCE, FRESH_READS, LINEARIZABILITY};
-use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, Terms};
+use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, RequestOptions};
 
 /// All promises of leaderless replication.
 pub const PROMISES: &[Promise<Leaderless>] = &[
@@ -218,7 +218,7 @@ impl Leaderless {
 
     /// These settings with the smallest write quorum and the smallest read quorum of any request.
     fn with_smallest_quorums(&self, under: &Conditions) -> Self {
-        let smallest = |configured: u8, chosen: fn(Terms) -> Option<u8>| {
+        let smallest = |configured: u8, chosen: fn(RequestOptions) -> Option<u8>| {
             under.terms().map(|it| chosen(it).unwrap_or(configured)).min().unwrap_or(configured)
         };
         Self {

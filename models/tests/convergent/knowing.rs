@@ -5,7 +5,8 @@ use super::bench::{
     Bench, Effects, Inspect, Updates, erase, exclude, insert, key, made, siblings, started, write,
 };
 use holdfast_contract::vocabulary::{
-    Context, Dot, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId, Terms, Value,
+    Context, Dot, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId,
+    RequestOptions, Value,
 };
 use holdfast_convergent::{Convergent, Delivery, Event};
 
@@ -29,7 +30,7 @@ impl Knowing {
 
     /// Asks with the number of its last request.
     fn repeat(&mut self, replica: &mut Bench, operation: Operation) -> (Outcome, Effects) {
-        let terms = Terms::knowing(self.context.clone());
+        let terms = RequestOptions::knowing(self.context.clone());
         let request = Request { terms, ..Request::new(RequestId(self.asked), operation) };
         let effects = replica.request(self.id, request);
         let [(_, Reply { outcome, context, .. })] = &effects.reply[..] else {

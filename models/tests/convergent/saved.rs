@@ -3,8 +3,8 @@
 use super::bench::{add, erase, exclude, include, insert, key, write};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
-    ClientId, Context, Key, Operation, Outcome, ReplicaId, Request, RequestId, Terms, Timestamp,
-    Token, Value,
+    ClientId, Context, Key, Operation, Outcome, ReplicaId, Request, RequestId, RequestOptions,
+    Timestamp, Token, Value,
 };
 use holdfast_convergent::{
     Baseline, Clock, Convergent, Fork, Message, Propagation, RegisterRule, Replica, SavedWrite,
@@ -21,7 +21,8 @@ fn after(policy: Convergent, replica: &Replica, boot: u64, operations: &[Operati
     let mut replica = replica.clone();
     for operation in operations.iter().cloned() {
         let id = RequestId(boot << 44 | replica.durable.taken);
-        let request = Request { id, token: Token::default(), operation, terms: Terms::default() };
+        let request =
+            Request { id, token: Token::default(), operation, terms: RequestOptions::default() };
         let input = Input::Request { from: ClientId(0), request };
         policy.step(ME, &mut replica, Timestamp(boot), input, &mut Effects::none());
     }

@@ -3,8 +3,8 @@
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
-    ClientId, Context, Edit, Operation, Outcome, Refusal, ReplicaId, Request, RequestId, Terms,
-    Timestamp,
+    ClientId, Context, Edit, Operation, Outcome, Refusal, ReplicaId, Request, RequestId,
+    RequestOptions, Timestamp,
 };
 use holdfast_convergent::{Baseline, Convergent, Fork, Limit, Propagation};
 
@@ -34,7 +34,7 @@ impl Pair {
     fn knowing(&mut self, operation: Operation, context: Context) -> (Outcome, Context) {
         self.1 += 1;
         let request = Request {
-            terms: Terms::knowing(context),
+            terms: RequestOptions::knowing(context),
             ..Request::new(RequestId(self.1), operation)
         };
         let (zero, mut effects) = (&mut self.0.replicas[0], Effects::none());

@@ -3,8 +3,8 @@
 use holdfast_contract::bench;
 pub(super) use holdfast_contract::bench::receivers;
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Key, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Terms, Value,
-    Version,
+    Author, ClientId, Key, Operation, Outcome, ReplicaId, Reply, Request, RequestId,
+    RequestOptions, Value, Version,
 };
 use holdfast_leaderless::{Cell, Homes, Leaderless, Register, Tag, Versions, WriteBack};
 
@@ -33,7 +33,7 @@ pub(super) fn delete() -> Operation {
 }
 
 /// A client's request on these terms.
-pub(super) fn on(terms: Terms, request: u64, operation: Operation) -> Request {
+pub(super) fn on(terms: RequestOptions, request: u64, operation: Operation) -> Request {
     Request { terms, ..Request::new(RequestId(request), operation) }
 }
 

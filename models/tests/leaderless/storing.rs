@@ -2,7 +2,7 @@
 //! is persisted.
 
 use super::bench::{Bench, on, quorums, register, replies, tag, version, write};
-use holdfast_contract::vocabulary::{Outcome, Terms};
+use holdfast_contract::vocabulary::{Outcome, RequestOptions};
 use holdfast_leaderless::{Leaderless, Message, Timer, Versions};
 
 #[test]
@@ -25,7 +25,7 @@ fn an_acknowledgement_of_another_version_counts_for_nothing() {
 #[test]
 fn a_client_may_ask_for_a_larger_write_quorum() {
     let mut bench = Bench::start(quorums(1, 1, 3), 0);
-    let terms = Terms { write_quorum: Some(2), ..Terms::default() };
+    let terms = RequestOptions { write_quorum: Some(2), ..RequestOptions::default() };
     assert!(bench.request(1, on(terms, 1, write("1"))).reply.is_empty(), "one has stored it");
     let versions = vec![version(1, 1, 0)];
     let effects = bench.receive(1, Message::Stored { tag: tag(1, 1), versions });

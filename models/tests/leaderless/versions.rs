@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, author, held, on, quorums, read, register, replies, version, write, x};
 use holdfast_contract::vocabulary::{
-    Context, Dot, Outcome, ReplicaId, Terms, Timestamp, Value, Version,
+    Context, Dot, Outcome, ReplicaId, RequestOptions, Timestamp, Value, Version,
 };
 use holdfast_leaderless::{Leaderless, Message, Register, Versions};
 
@@ -78,7 +78,10 @@ fn an_update_gets_a_dot_beyond_any_context_that_its_client_claims() {
     let mut context = Context::default();
     (1..=57).for_each(|counter| context.insert(Dot { replica: ReplicaId(0), counter }));
     context.insert(Dot { replica: ReplicaId(0), counter: 90 });
-    bench.request(1, on(Terms { context: Some(context), ..Terms::default() }, 1, write("1")));
+    bench.request(
+        1,
+        on(RequestOptions { context: Some(context), ..RequestOptions::default() }, 1, write("1")),
+    );
     assert_eq!(replies(&bench.ask(1, 2, read())), [(1, Outcome::Found(Some(Value::from("1"))))]);
     bench.ask(2, 1, write("2"));
     let found = Outcome::Siblings(vec![Value::from("1"), Value::from("2")]);
@@ -89,7 +92,7 @@ fn an_update_gets_a_dot_beyond_any_context_that_its_client_claims() {
 fn a_clients_read_quorum_does_not_affect_the_version_of_its_updates() {
     let policy = Leaderless { versions: Versions::Query, ..quorums(2, 2, 3) };
     let mut bench = Bench::start(policy, 0);
-    let terms = Terms { read_quorum: Some(1), ..Terms::default() };
+    let terms = RequestOptions { read_quorum: Some(1), ..RequestOptions::default() };
     bench.request(1, on(terms.clone(), 1, read()));
     assert!(!bench.replica.pending.contains_key(&author(1, 1)), "it needs no other home");
     bench.request(1, on(terms, 2, write("1")));

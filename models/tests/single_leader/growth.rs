@@ -7,7 +7,7 @@ use super::messages::{
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
-    Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Request, RequestId, Terms, Token,
+    Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Request, RequestId, RequestOptions, Token,
 };
 use holdfast_single_leader::{
     Election, Joining, Message, Participant, PersistentState, Rejoin, Role, SingleLeader, Timer,
@@ -86,8 +86,11 @@ fn a_change_is_refused_unless_a_majority_of_the_new_members_answers() {
 #[test]
 fn a_forced_change_begins_although_too_few_answer() {
     let mut bench = half_heard(CHECKED);
-    let (id, token, terms) =
-        (RequestId(2), Token::default(), Terms { forced: true, ..Terms::default() });
+    let (id, token, terms) = (
+        RequestId(2),
+        Token::default(),
+        RequestOptions { forced: true, ..RequestOptions::default() },
+    );
     assert_eq!(bench.request(1, Request { id, token, operation: remove(1), terms }).reply, []);
     assert_eq!(bench.replica().members, ReplicaSet::of(&[0, 2]));
 }

@@ -8,7 +8,8 @@ use std::time::Duration;
 
 use holdfast_models::leaderless::Leaderless;
 use holdfast_models::vocabulary::{
-    ClientId, Operation, Outcome, ReplicaId, ReplicaSet, Reply, Request, RequestId, Terms, Token,
+    ClientId, Operation, Outcome, ReplicaId, ReplicaSet, Reply, Request, RequestId, RequestOptions,
+    Token,
 };
 use holdfast_node::config::{Keys, Limits, Secret, Timers};
 use holdfast_node::disk::{DiskError, DiskIdentity, FaultyDisk, Store, Writing};
@@ -96,7 +97,8 @@ impl Homes {
         after: Duration,
     ) {
         self.requests += 1;
-        let (id, token, terms) = (RequestId(self.requests), Token::default(), Terms::default());
+        let (id, token, terms) =
+            (RequestId(self.requests), Token::default(), RequestOptions::default());
         let request = Request { id, token, operation, terms };
         self.after(after, What::Request { to, client, request });
     }

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use crate::native::{Client, Failure, context_token, known_by};
 use clap::{Parser, Subcommand};
-use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Terms, Value};
+use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, RequestOptions, Value};
 use holdfast_text::{printable, quoted};
 
 /// Reads and writes the keys of a cluster.
@@ -201,7 +201,8 @@ fn execute(arguments: CommandLine, cluster: cluster::Replicas) -> Result<(), Pro
     let patience = Duration::from_millis(arguments.deadline);
     let connect = || cluster.client().map_err(|error| Problem::Usage(error.to_string()));
     let (write_quorum, read_quorum) = (arguments.w, arguments.r);
-    let mut terms = Terms { write_quorum, read_quorum, ..Terms::knowing(Context::default()) };
+    let mut terms =
+        RequestOptions { write_quorum, read_quorum, ..RequestOptions::knowing(Context::default()) };
     let mut with_siblings = false;
     let operation = match arguments.command {
         Command::Get { key, siblings } => {
@@ -272,7 +273,7 @@ fn print(out: &mut StdoutLock<'_>, value: &[u8]) -> std::io::Result<()> {
 /// Prints all siblings of a key, one a line, and then their context token.
 fn read_siblings(
     client: &mut Client,
-    terms: Terms,
+    terms: RequestOptions,
     operation: Operation,
     patience: Duration,
 ) -> Result<(), Problem> {
@@ -303,7 +304,7 @@ fn read_siblings(
 /// Sends one request, and prints the result.
 fn perform(
     client: &mut Client,
-    terms: Terms,
+    terms: RequestOptions,
     operation: Operation,
     patience: Duration,
 ) -> Result<(), Problem> {

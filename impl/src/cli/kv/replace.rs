@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use holdfast_models::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Reply, Terms};
+use holdfast_models::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Reply, RequestOptions};
 
 use super::Problem;
 use crate::config::Cluster;
@@ -60,7 +60,7 @@ impl Operator for Watched<'_> {
     fn ask(
         &mut self,
         whom: ReplicaId,
-        asked: (&Operation, &Terms),
+        asked: (&Operation, &RequestOptions),
         patience: Duration,
     ) -> Option<Reply> {
         let reply = self.client.ask(whom, asked, patience)?;

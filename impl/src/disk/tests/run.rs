@@ -10,8 +10,8 @@ use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::{Effects, Input, Protocol, SyncPolicy};
 use holdfast_models::single_leader::{SingleLeader, Timer};
 use holdfast_models::vocabulary::{
-    ClientId, Edit, Key, Operation, Place, ReplicaId, Request, RequestId, Terms, Timestamp, Token,
-    Value,
+    ClientId, Edit, Key, Operation, Place, ReplicaId, Request, RequestId, RequestOptions,
+    Timestamp, Token, Value,
 };
 
 use crate::hosted::Hosted;
@@ -164,7 +164,7 @@ impl<P: Recorded> Replicas<P> {
             id: RequestId(self.requests),
             token: Token::default(),
             operation,
-            terms: Terms::default(),
+            terms: RequestOptions::default(),
         };
         Input::Request { from: ClientId(random.below(3)), request }
     }

@@ -9,7 +9,7 @@ mod slow;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{Key, ReplicaId, Terms, Value};
+use holdfast_models::vocabulary::{Key, ReplicaId, RequestOptions, Value};
 
 use super::mailbox::LaneId;
 use super::wanted::{Finished, Owner, Wanted};
@@ -132,7 +132,7 @@ impl Lanes {
         match next {
             Next::Ask(operation, seen, deadline) => {
                 let (owner, terms, deadline) =
-                    (Owner::of_lane(id.0), Terms::default(), Some(deadline));
+                    (Owner::of_lane(id.0), RequestOptions::default(), Some(deadline));
                 self.wanted.push_back(Wanted { owner, operation, seen, terms, deadline });
             }
             Next::Run(job, snapshot) => {

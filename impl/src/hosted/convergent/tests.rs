@@ -3,7 +3,8 @@ use holdfast_models::multi_leader::convergent::{
 };
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::vocabulary::{
-    Author, ClientId, Dot, Edit, Key, Map, Operation, Place, RequestId, Terms, Timestamp, Value,
+    Author, ClientId, Dot, Edit, Key, Map, Operation, Place, RequestId, RequestOptions, Timestamp,
+    Value,
 };
 
 use super::*;
@@ -14,7 +15,7 @@ fn key() -> Key {
     Key::from("x")
 }
 
-fn asked(operation: Operation, terms: Terms) -> Request {
+fn asked(operation: Operation, terms: RequestOptions) -> Request {
     Request { id: RequestId(1), token: Default::default(), operation, terms }
 }
 
@@ -32,7 +33,8 @@ fn after(policy: &Convergent, operations: &[Operation]) -> (Replica, Vec<Message
     let mut effects = Effects::none();
     let mut replica = policy.start(ReplicaId(0), None, Timestamp(0), &mut effects);
     for (id, operation) in (1..).zip(operations) {
-        let request = Request { id: RequestId(id), ..asked(operation.clone(), Terms::default()) };
+        let request =
+            Request { id: RequestId(id), ..asked(operation.clone(), RequestOptions::default()) };
         let input = Input::Request { from: ClientId(1), request };
         policy.step(ReplicaId(0), &mut replica, Timestamp(1), input, &mut effects);
     }
@@ -41,8 +43,9 @@ fn after(policy: &Convergent, operations: &[Operation]) -> (Replica, Vec<Message
 
 #[test]
 fn operations_that_a_configuration_does_not_support_are_refused() {
-    let knowing =
-        || Terms::knowing([Dot { replica: ReplicaId(0), counter: 1 }].into_iter().collect());
+    let knowing = || {
+        RequestOptions::knowing([Dot { replica: ReplicaId(0), counter: 1 }].into_iter().collect())
+    };
     let latest = Convergent { register: RegisterRule::LastArrived, ..POLICY };
     let unordered = Convergent { delivery: Delivery::Any, ..POLICY };
     let compare =
@@ -52,13 +55,17 @@ fn operations_that_a_configuration_does_not_support_are_refused() {
     for (policy, request, expected) in [
         (POLICY, asked(write(), knowing()), Ok(())),
         (latest, asked(write(), knowing()), refused),
-        (latest, asked(write(), Terms::default()), Ok(())),
+        (latest, asked(write(), RequestOptions::default()), Ok(())),
         (latest, asked(insert(), knowing()), Ok(())),
-        (unordered, asked(insert(), Terms::default()), refused),
-        (POLICY, asked(compare(), Terms::default()), refused),
-        (POLICY, asked(Operation::Clear, Terms::default()), refused),
-        (POLICY, asked(write(), Terms::knowing(unknown)), refused),
-        (POLICY, asked(write(), Terms { read_quorum: Some(1), ..Terms::default() }), refused),
+        (unordered, asked(insert(), RequestOptions::default()), refused),
+        (POLICY, asked(compare(), RequestOptions::default()), refused),
+        (POLICY, asked(Operation::Clear, RequestOptions::default()), refused),
+        (POLICY, asked(write(), RequestOptions::knowing(unknown)), refused),
+        (
+            POLICY,
+            asked(write(), RequestOptions { read_quorum: Some(1), ..RequestOptions::default() }),
+            refused,
+        ),
     ] {
         assert_eq!(policy.admits(&request), expected, "{request:?}");
     }
@@ -131,7 +138,7 @@ fn a_state_that_names_unknown_replicas_is_not_plausible() {
     let mut third = policy.start(ReplicaId(2), None, Timestamp(0), &mut effects);
     let add = Operation::Add { key: key(), amount: 1 };
     for operation in [add, insert(), write()] {
-        let request = asked(operation, Terms::default());
+        let request = asked(operation, RequestOptions::default());
         let input = Input::Request { from: ClientId(1), request };
         policy.step(ReplicaId(2), &mut third, Timestamp(1), input, &mut effects);
         let cells = third.durable.cells.clone();

@@ -3,8 +3,8 @@
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::single_leader::AckTimeout;
 use holdfast_models::vocabulary::{
-    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, RequestId, Terms,
-    Timestamp, Token, Value,
+    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, RequestId,
+    RequestOptions, Timestamp, Token, Value,
 };
 
 use super::plausible::is_plausible_entry;
@@ -18,7 +18,7 @@ fn entries_after_a_snapshot_are_kept_while_a_follower_installs_it() {
         let mut participant = policy.start(me, None, Timestamp(0), &mut effects);
         for id in 1..=20 {
             let operation = Operation::Write { key: Key::from("x"), value: Value::from("1") };
-            let (token, terms) = (Token::default(), Terms::default());
+            let (token, terms) = (Token::default(), RequestOptions::default());
             let request = Request { id: RequestId(id), token, operation, terms };
             let input = Input::Request { from: ClientId(1), request };
             policy.step(me, &mut participant, Timestamp(id), input, &mut effects);
@@ -35,7 +35,7 @@ fn followers_accept_every_membership_change_that_a_leader_accepts() {
     for (id, expected) in [(0, Ok(())), (15, Ok(())), (16, Err(Refusal::Unsupported))] {
         for operation in [Operation::AddReplica, Operation::RemoveReplica] {
             let operation = operation(ReplicaId(id));
-            let (token, terms) = (Token::default(), Terms::default());
+            let (token, terms) = (Token::default(), RequestOptions::default());
             let request = Request { id: RequestId(1), token, operation, terms };
             assert_eq!(policy.admits(&request), expected, "{id}");
             let Request { id: number, operation, .. } = request;

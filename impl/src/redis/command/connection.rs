@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use holdfast_models::vocabulary::{Context, Operation, Terms, Token, decimal};
+use holdfast_models::vocabulary::{Context, Operation, RequestOptions, Token, decimal};
 
 use super::client::{bad_name, is_name};
 use super::database::Database;
@@ -90,18 +90,18 @@ impl Session {
         operation: &Operation,
         known: Option<&Context>,
         coordination: Coordination,
-    ) -> Terms {
+    ) -> RequestOptions {
         let writes = matches!(
             operation,
             Operation::Write { .. } | Operation::Delete { .. } | Operation::Take { .. }
         );
         if coordination == Coordination::Keeper && writes && known.is_none() {
-            return Terms::default();
+            return RequestOptions::default();
         }
         let (write_quorum, read_quorum) = self.quorums;
         let shown = || operation.key().map(|key| self.shown.of(key));
         let context = Some(known.cloned().or_else(shown).unwrap_or_default());
-        Terms { write_quorum, read_quorum, context, forced: false }
+        RequestOptions { write_quorum, read_quorum, context, forced: false }
     }
 
     /// `QUORUM [w r]`

@@ -4,7 +4,7 @@
 use holdfast_models::protocol::{Effects, Protocol};
 use holdfast_models::single_leader::{Message, Participant, SingleLeader};
 use holdfast_models::vocabulary::{
-    ClientId, Key, Operation, Request, RequestId, Terms, Token, Value,
+    ClientId, Key, Operation, Request, RequestId, RequestOptions, Token, Value,
 };
 
 use super::*;
@@ -47,7 +47,7 @@ impl Site {
 
     fn write(&mut self, request: u64, now: u64) {
         let operation = Operation::Write { key: Key::from("x"), value: Value::from("1") };
-        let (token, terms) = (Token::default(), Terms::default());
+        let (token, terms) = (Token::default(), RequestOptions::default());
         let request = Request { id: RequestId(request), token, operation, terms };
         self.step(Input::Request { from: ClientId(1), request }, now);
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Instant;
 
 use holdfast_models::vocabulary::{
-    Context, Edit, Key, Operation, Outcome, Place, Refusal, Terms, Value,
+    Context, Edit, Key, Operation, Outcome, Place, Refusal, RequestOptions, Value,
 };
 use holdfast_node::native::{Client, Failure, Heard};
 use holdfast_node::random::Random;
@@ -26,7 +26,7 @@ struct Typist {
 
 impl Typist {
     fn ask(&mut self, operation: Operation) -> Option<Heard> {
-        let terms = Terms::knowing(self.context.clone());
+        let terms = RequestOptions::knowing(self.context.clone());
         match self.client.perform_on(terms, operation, PATIENCE) {
             Ok(heard) => {
                 self.context.clone_from(&heard.context);

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Refusal, Terms, Value};
+use holdfast_models::vocabulary::{
+    Context, Edit, Key, Operation, Outcome, Refusal, RequestOptions, Value,
+};
 use holdfast_node::native::{Client, ClientKey, Failure, Heard};
 use holdfast_node::random::Random;
 
@@ -70,7 +72,7 @@ impl Writer {
         }
     }
 
-    fn ask(&mut self, terms: Terms, operation: Operation) -> Option<Heard> {
+    fn ask(&mut self, terms: RequestOptions, operation: Operation) -> Option<Heard> {
         let is_update = operation.is_update();
         match self.client.perform_on(terms, operation, PATIENCE) {
             Ok(heard) => {
@@ -94,7 +96,7 @@ impl Writer {
     }
 
     fn plainly(&mut self, operation: Operation) -> Option<Outcome> {
-        self.ask(Terms::knowing(Context::default()), operation).map(|heard| heard.outcome)
+        self.ask(RequestOptions::knowing(Context::default()), operation).map(|heard| heard.outcome)
     }
 
     fn fresh(&mut self) -> Value {
@@ -103,9 +105,13 @@ impl Writer {
     }
 
     /// The request terms for a register.
-    fn terms(&mut self, key: &'static str) -> Terms {
+    fn terms(&mut self, key: &'static str) -> RequestOptions {
         let (context, _) = self.known.entry(key).or_default();
-        Terms::knowing(if self.keeps_siblings { context.clone() } else { Context::default() })
+        RequestOptions::knowing(if self.keeps_siblings {
+            context.clone()
+        } else {
+            Context::default()
+        })
     }
 
     fn learn(&mut self, key: &'static str, context: &Context, values: Vec<Value>) {

@@ -7,8 +7,8 @@ use std::hash::{Hash, Hasher};
 
 use holdfast_contract::renaming::Rename;
 use holdfast_contract::vocabulary::{
-    Context, Edit, Key, LogPosition, Operation, Place, ReplicaId, Request, RequestId, Terms, Token,
-    Value,
+    Context, Edit, Key, LogPosition, Operation, Place, ReplicaId, Request, RequestId,
+    RequestOptions, Token, Value,
 };
 use serde::Serialize;
 
@@ -38,12 +38,14 @@ impl Client {
         operation: Operation,
     ) -> Request {
         let terms = match self.session {
-            Session::Plain | Session::WithToken => Terms::default(),
+            Session::Plain | Session::WithToken => RequestOptions::default(),
             Session::WithContext => {
                 let known = operation.key().and_then(|key| state.contexts.get(key));
-                Terms::knowing(known.cloned().unwrap_or_default())
+                RequestOptions::knowing(known.cloned().unwrap_or_default())
             }
-            Session::ReadQuorum(count) => Terms { read_quorum: Some(count), ..Terms::default() },
+            Session::ReadQuorum(count) => {
+                RequestOptions { read_quorum: Some(count), ..RequestOptions::default() }
+            }
         };
         let mut request = Request { id, token: state.token, operation, terms };
         if let Some(Step::Ask(Ask::Custom(custom), _)) = self.script.get(state.next) {
@@ -54,7 +56,7 @@ impl Client {
 
     /// The terms of its requests, with an empty causal context in place of any other.
     #[doc(hidden)]
-    pub fn terms(&self) -> impl Iterator<Item = Terms> {
+    pub fn terms(&self) -> impl Iterator<Item = RequestOptions> {
         self.blank_requests().map(|(_, request)| request.terms)
     }
 

@@ -14,7 +14,7 @@ use crate::{
 };
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{
-    ClientId, Operation, Outcome, ReplicaId, ReplicaSet, Request, RequestId, Terms, Token,
+    ClientId, Operation, Outcome, ReplicaId, ReplicaSet, Request, RequestId, RequestOptions, Token,
 };
 
 /// The number of deliveries after which replicas that still answer each other are taken to do so
@@ -37,7 +37,7 @@ pub(crate) struct FixedOrderRun<P: Protocol> {
     /// Whether a crash closes connections in the cluster's own environment.
     closes: bool,
     /// The terms of this run's requests.
-    pub(crate) terms: Terms,
+    pub(crate) terms: RequestOptions,
     /// Their session token.
     pub(crate) token: Token,
     /// The request that is awaited, and its answer.
@@ -53,7 +53,7 @@ pub(crate) struct RunState<P: Protocol> {
     network: Network<P::Message>,
     panicked: Option<Arc<str>>,
     unreached: Vec<ReplicaSet>,
-    terms: Terms,
+    terms: RequestOptions,
     token: Token,
     awaited: Option<(ClientId, RequestId, Option<Outcome>)>,
 }
@@ -107,7 +107,7 @@ impl<P: Protocol> FixedOrderRun<P> {
                 broken: 0,
                 budget: FaultBudget { repeats, suspicions, ..FaultBudget::NONE },
             },
-            terms: Terms::default(),
+            terms: RequestOptions::default(),
             token: Token::default(),
             awaited: None,
             recording: None,

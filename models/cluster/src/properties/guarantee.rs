@@ -9,7 +9,7 @@ use crate::{
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, Faults, INTERSECTION};
-use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Terms, Timed};
+use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, RequestOptions, Timed};
 use holdfast_reference::is_special;
 
 /// The condition of the guarantees that a protocol's limits decide.
@@ -333,7 +333,7 @@ impl Conditions {
     }
 
     /// The terms of all requests, with an empty causal context in place of any other.
-    pub fn terms(&self) -> impl Iterator<Item = Terms> {
+    pub fn terms(&self) -> impl Iterator<Item = RequestOptions> {
         self.clients.iter().flat_map(Client::terms)
     }
 

@@ -15,7 +15,7 @@ use crate::{
     Step,
 };
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Terms, Timestamp};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, RequestOptions, Timestamp};
 use holdfast_reference::consistency::History;
 pub(crate) use scene::{Check, CopyOf, Data, Goal, Rules};
 use scene::{Own, Scene};
@@ -352,7 +352,7 @@ impl<'a, P: Protocol> View<'a, P> {
 
     /// The terms of the clients' requests: see [`Conditions::terms`](crate::Conditions::terms).
     #[doc(hidden)]
-    pub fn terms(&self) -> impl Iterator<Item = Terms> + use<P> {
+    pub fn terms(&self) -> impl Iterator<Item = RequestOptions> + use<P> {
         self.clients().iter().flat_map(Client::terms)
     }
 

@@ -37,7 +37,7 @@ pub use quorum::{is_majority, majority, quorums_meet};
 pub use refusal::Refusal;
 #[cfg(feature = "model-checking")]
 pub use renaming::{Rename, Renaming};
-pub use request::{Reply, Request, Terms, Token};
+pub use request::{Reply, Request, RequestOptions, Token};
 pub use reserved::Reserved;
 pub use store::{Answered, Content, StateMachine, deadline_in};
 pub use timed::{Only, Timed, Until};

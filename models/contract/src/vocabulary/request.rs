@@ -24,21 +24,21 @@ pub struct Request {
     pub operation: Operation,
     /// The request's quorums and causal context. A protocol ignores options that it does not
     /// support.
-    pub terms: Terms,
+    pub terms: RequestOptions,
 }
 
 impl Request {
     /// A request with the default options and no session token.
     #[must_use]
     pub fn new(id: RequestId, operation: Operation) -> Self {
-        Self { id, token: Token::default(), operation, terms: Terms::default() }
+        Self { id, token: Token::default(), operation, terms: RequestOptions::default() }
     }
 }
 
 /// The options with which one request overrides the configuration.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Terms {
+pub struct RequestOptions {
     /// How many replicas of the key must store an update before it is acknowledged.
     pub write_quorum: Option<u8>,
     /// How many replicas of the key must answer a read.
@@ -52,7 +52,7 @@ pub struct Terms {
     pub forced: bool,
 }
 
-impl Terms {
+impl RequestOptions {
     /// Whether the request chooses no quorum, names no update in a context, and is not forced.
     #[must_use]
     pub fn are_default(&self) -> bool {

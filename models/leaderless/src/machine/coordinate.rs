@@ -17,8 +17,8 @@ use crate::{
     Timer, Versions, Wanted,
 };
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Context, Key, Operation, Outcome, Refusal, ReplicaSet, Reply, Request, Terms,
-    Timestamp, Value,
+    Author, ClientId, Context, Key, Operation, Outcome, Refusal, ReplicaSet, Reply, Request,
+    RequestOptions, Timestamp, Value,
 };
 
 impl StepContext<'_> {
@@ -195,7 +195,7 @@ impl StepContext<'_> {
     pub(crate) fn wait(&mut self, author: Author, operation: Operation, stage: Stage) {
         let (terms, since) = match self.replica.pending.remove(&author) {
             Some(Pending { terms, since, .. }) => (terms, since),
-            None => (Terms::default(), None),
+            None => (RequestOptions::default(), None),
         };
         self.replica.pending.insert(author, Pending { operation, terms, since, stage });
         self.effects.arm.extend([Timer::Resend, Timer::Deadline]);

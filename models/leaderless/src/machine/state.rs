@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Context, Key, Map, Operation, Outcome, ReplicaId, ReplicaSet, Reply, Terms,
-    Timestamp, Value, Version,
+    Author, ClientId, Context, Key, Map, Operation, Outcome, ReplicaId, ReplicaSet, Reply,
+    RequestOptions, Timestamp, Value, Version,
 };
 
 /// One version of a key, with its value.
@@ -146,7 +146,7 @@ pub struct Pending {
     /// The request's options: any quorum sizes that override the configured ones, and its causal
     /// context. The coordinator extends this context with the versions that the client reads or
     /// writes, and returns it in the reply.
-    pub terms: Terms,
+    pub terms: RequestOptions,
     /// The time at which the request arrived. It is `None` if the configuration has no timeouts per
     /// request (`patience`).
     pub since: Option<Timestamp>,

@@ -1,7 +1,7 @@
 //! Decides which requests a node accepts from clients. The model checker's scenarios also send
 //! requests that a node refuses, to show what would go wrong if it accepted them.
 
-use holdfast_contract::vocabulary::{Operation, Request, Terms};
+use holdfast_contract::vocabulary::{Operation, Request, RequestOptions};
 
 use crate::SingleLeader;
 
@@ -20,7 +20,7 @@ impl SingleLeader {
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;
         let is_forced_removal = matches!(operation, Operation::RemoveReplica(_))
-            && Terms { forced: false, ..terms.clone() }.are_default();
+            && RequestOptions { forced: false, ..terms.clone() }.are_default();
         let is_for_clients = match operation {
             Operation::Read { .. }
             | Operation::Write { .. }

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use holdfast_cluster::erased::AnyMessage;
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    ClientId, Context, Operation, Outcome, Refusal, ReplicaId, Request, RequestId, Terms,
+    ClientId, Context, Operation, Outcome, Refusal, ReplicaId, Request, RequestId, RequestOptions,
     Timestamp, Token,
 };
 
@@ -55,11 +55,11 @@ pub(crate) struct Options {
 impl Options {
     /// The terms of `operation`, without a context. A client that trusts a single replica for its
     /// reads forces its removals.
-    pub(crate) fn terms(self, operation: &Operation) -> Terms {
+    pub(crate) fn terms(self, operation: &Operation) -> RequestOptions {
         let forced =
             matches!(operation, Operation::RemoveReplica(_)) && self.read_quorum == Some(1);
         let read_quorum = self.read_quorum.filter(|_| !forced);
-        Terms { write_quorum: self.write_quorum, read_quorum, context: None, forced }
+        RequestOptions { write_quorum: self.write_quorum, read_quorum, context: None, forced }
     }
 }
 
@@ -245,7 +245,7 @@ impl Client {
         let Options { has_token, has_context, .. } = options;
         let id = RequestId(self.requests.len() as u64 + 1);
         let token = if has_token { self.token } else { Token::default() };
-        let terms = Terms {
+        let terms = RequestOptions {
             context: has_context.then(|| self.context.clone()),
             ..options.terms(operation)
         };

@@ -10,7 +10,9 @@ mod settings;
 mod terms;
 
 use holdfast_cluster::{At, Client, Directive, Environment, Links, Session, Stage, Step};
-use holdfast_contract::vocabulary::{Dot, Operation, ReplicaId, Request, RequestId, Terms};
+use holdfast_contract::vocabulary::{
+    Dot, Operation, ReplicaId, Request, RequestId, RequestOptions,
+};
 
 use super::events::{EVENTS, Event};
 use super::setup::{TIME_OF_DAY, directive};
@@ -269,7 +271,7 @@ impl<'a> Drawn<'a> {
     fn session(&mut self, supports: &dyn Fn(&Request) -> bool) -> Session {
         let context = [Dot { replica: ReplicaId(0), counter: 1 }].into_iter().collect();
         let delete = Request::new(RequestId(1), Operation::Delete { key: "x".into() });
-        if supports(&Request { terms: Terms::knowing(context), ..delete }) {
+        if supports(&Request { terms: RequestOptions::knowing(context), ..delete }) {
             self.random.pick(&[Session::Plain, Session::WithContext])
         } else {
             self.random.pick(&[Session::Plain, Session::WithToken, Session::WithToken])

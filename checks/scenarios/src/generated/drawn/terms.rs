@@ -3,7 +3,7 @@
 
 use holdfast_cluster::script::Amended;
 use holdfast_cluster::{Ask, Custom, Session};
-use holdfast_contract::vocabulary::{Request, RequestId, Terms, Token};
+use holdfast_contract::vocabulary::{Request, RequestId, RequestOptions, Token};
 
 use crate::explore::Random;
 
@@ -34,7 +34,8 @@ impl<'a> Amendments<'a> {
                      id: _,
                      token: Token(_),
                      operation: _,
-                     terms: Terms { write_quorum: _, read_quorum: _, context: _, forced: _ },
+                     terms:
+                         RequestOptions { write_quorum: _, read_quorum: _, context: _, forced: _ },
                  }| ();
         let chooses_quorums = random.one_in(3);
         let mut quorum = || {

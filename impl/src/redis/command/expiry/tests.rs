@@ -3,7 +3,8 @@
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::single_leader::{Participant, SingleLeader};
 use holdfast_models::vocabulary::{
-    ClientId, LogPosition, Outcome, Refusal, ReplicaId, Request, RequestId, Terms, Timestamp, Token,
+    ClientId, LogPosition, Outcome, Refusal, ReplicaId, Request, RequestId, RequestOptions,
+    Timestamp, Token,
 };
 
 use super::*;
@@ -33,7 +34,8 @@ impl Store {
 
     fn ask(&mut self, operation: Operation) -> (Answered, LogPosition) {
         self.requests += 1;
-        let (id, token, terms) = (RequestId(self.requests), Token::default(), Terms::default());
+        let (id, token, terms) =
+            (RequestId(self.requests), Token::default(), RequestOptions::default());
         let request = Request { id, token, operation, terms };
         let mut send = || {
             let input = Input::Request { from: ClientId(1), request: request.clone() };

@@ -3,8 +3,8 @@
 use holdfast_models::multi_leader::certification::{Certification, Replica};
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::vocabulary::{
-    ClientId, LogPosition, Operation, Outcome, Refusal, ReplicaId, Request, RequestId, Terms,
-    Timestamp, Token,
+    ClientId, LogPosition, Operation, Outcome, Refusal, ReplicaId, Request, RequestId,
+    RequestOptions, Timestamp, Token,
 };
 
 use super::Watched;
@@ -39,7 +39,7 @@ impl Store {
             id: RequestId(self.requests),
             token: Token::default(),
             operation: operation.clone(),
-            terms: Terms::default(),
+            terms: RequestOptions::default(),
         };
         let mut effects = Effects::none();
         let input = Input::Request { from: ClientId(1), request };

@@ -8,7 +8,9 @@
 use std::collections::BTreeSet;
 
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Terms, Timed, Token};
+use holdfast_contract::vocabulary::{
+    Key, Operation, Outcome, ReplicaId, RequestOptions, Timed, Token,
+};
 use holdfast_reference::{Reference, is_special, ttls};
 
 use super::{Calm, recovery};
@@ -35,7 +37,7 @@ pub(super) fn check<P: Protocol>(
         operations().flat_map(ttls).filter(|it| *it <= LONGEST_TTL).chain([0]).collect();
     // The guarantees may rest on the quorums that the clients choose.
     if let Some(terms) = view.clients().first().and_then(|it| it.terms().next()) {
-        calm.run.terms = Terms { context: None, ..terms };
+        calm.run.terms = RequestOptions { context: None, ..terms };
     }
     if reference.is_linearizable() {
         check_without_each_replica(view, &calm, &keys, reference)?;

@@ -5,7 +5,9 @@
 use std::mem::discriminant;
 
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Terms, Token};
+use holdfast_contract::vocabulary::{
+    Operation, Outcome, Refusal, ReplicaId, RequestOptions, Token,
+};
 
 use super::{Answer, Calm, recovery};
 use crate::{Conditions, View};
@@ -27,12 +29,14 @@ pub(super) fn check<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> R
         };
         if !has_lost_machine {
             calm.run.token = client.token;
-            calm.run.terms =
-                Terms { context: client.contexts.get(key).cloned(), ..Terms::default() };
+            calm.run.terms = RequestOptions {
+                context: client.contexts.get(key).cloned(),
+                ..RequestOptions::default()
+            };
         }
         calm.serve_everywhere(&Operation::Read { key: key.clone() })?;
     }
-    (calm.run.token, calm.run.terms) = (Token::default(), Terms::default());
+    (calm.run.token, calm.run.terms) = (Token::default(), RequestOptions::default());
     let mut kinds: Vec<&Operation> = Vec::new();
     for (_, record) in view.history().acknowledged_updates() {
         if kinds.iter().all(|it| discriminant(*it) != discriminant(&record.operation)) {

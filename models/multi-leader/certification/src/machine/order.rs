@@ -6,7 +6,8 @@ use super::step::StepContext;
 use crate::{Message, SnapshotRule, Timer};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Executed, Operation, Outcome, ReplicaId, Reply, Request, Terms, Token,
+    Author, ClientId, Executed, Operation, Outcome, ReplicaId, Reply, Request, RequestOptions,
+    Token,
 };
 use holdfast_single_leader::Role;
 
@@ -73,7 +74,7 @@ impl StepContext<'_> {
 
     fn ask_log(&mut self, author: Author, operation: Operation) {
         let Author { client, request: id } = author;
-        let (token, terms) = (Token::default(), Terms::default());
+        let (token, terms) = (Token::default(), RequestOptions::default());
         let request = Request { id, token, terms, operation };
         self.step_log(Input::Request { from: client, request });
     }

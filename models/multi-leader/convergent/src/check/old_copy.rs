@@ -17,8 +17,8 @@ use holdfast_cluster::expect_that;
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::recovery::{Attempt, RecoveryMessage, Round};
 use holdfast_contract::vocabulary::{
-    ClientId, Context, Key, Operation, Outcome, ReplicaId, Request, RequestId, Terms, Timestamp,
-    Value,
+    ClientId, Context, Key, Operation, Outcome, ReplicaId, Request, RequestId, RequestOptions,
+    Timestamp, Value,
 };
 
 /// Tries each update that clients have sent so far on each copy, and each pair of them.
@@ -136,8 +136,10 @@ impl Trial<'_> {
     /// Sends the first request of a new client, and returns the context of the reply.
     fn ask(&self, replica: &mut Replica, operation: Operation, context: Context) -> Context {
         let (from, mut effects) = (ClientId(u8::MAX.into()), Effects::none());
-        let request =
-            Request { terms: Terms::knowing(context), ..Request::new(RequestId(1), operation) };
+        let request = Request {
+            terms: RequestOptions::knowing(context),
+            ..Request::new(RequestId(1), operation)
+        };
         let input = Input::Request { from, request };
         self.policy.step(self.me, replica, Timestamp(0), input, &mut effects);
         effects.reply.into_iter().find_map(|(_, reply)| reply.context).unwrap_or_default()

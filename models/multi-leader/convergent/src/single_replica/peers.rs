@@ -6,7 +6,7 @@ use holdfast_cluster::{Ask, Peers, Scripts};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::recovery::Generations;
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Context, ReplicaId, ReplicaSet, Request, RequestId, Terms, Timestamp,
+    Author, ClientId, Context, ReplicaId, ReplicaSet, Request, RequestId, RequestOptions, Timestamp,
 };
 
 use crate::{
@@ -64,7 +64,7 @@ impl Cast {
             });
             let (client, request) = (ClientId((4 + id.0).into()), RequestId(number));
             let asking = |ask: &Ask, context| {
-                let terms = Terms { context, ..Terms::default() };
+                let terms = RequestOptions { context, ..RequestOptions::default() };
                 Input::Request {
                     from: client,
                     request: Request { terms, ..Request::new(request, ask.operation()) },

@@ -7,7 +7,7 @@
 use crate::machine::step_context::Leading;
 use crate::{AckRule, Election, Joining, Leader, Replica, Safeguard, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{
-    Command, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Terms, is_majority,
+    Command, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, RequestOptions, is_majority,
 };
 
 impl SingleLeader {
@@ -70,7 +70,11 @@ impl Leading<'_> {
     ///   The other replicas take no part until they are added.
     /// - `replicas N`: the number of replicas, which have the ids 0 to N − 1. Only these can become
     ///   members.
-    pub(crate) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
+    pub(crate) fn change_refusal(
+        &self,
+        operation: &Operation,
+        terms: &RequestOptions,
+    ) -> Option<Refusal> {
         if !self.is_possible(operation) {
             return Some(Refusal::ChangeImpossible);
         }

@@ -4,7 +4,7 @@ use super::{Kind, Origin, SavedWrite, Update};
 use crate::{Cell, Convergent, Durable, RegisterRule, Replica, Version};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
-    ClientId, Operation, Outcome, ReplicaId, Request, RequestId, Terms, Timestamp,
+    ClientId, Operation, Outcome, ReplicaId, Request, RequestId, RequestOptions, Timestamp,
 };
 
 /// What becomes of the saved updates that a recovered replica may lack.
@@ -152,12 +152,13 @@ impl SavedWrite {
         let context = || {
             let register = self.cell(recovered).register;
             let replaced = register.versions().iter().filter(|it| self.replaces(it));
-            Terms::knowing(current.marked(replaced.map(|it| it.dot).collect()))
+            RequestOptions::knowing(current.marked(replaced.map(|it| it.dot).collect()))
         };
         let (operation, terms) = match (self.update(), value.clone()) {
-            (Some(update), _) => {
-                (update.operation(key, &self.cell(current), &self.version)?, Terms::default())
-            }
+            (Some(update), _) => (
+                update.operation(key, &self.cell(current), &self.version)?,
+                RequestOptions::default(),
+            ),
             (None, Some(value)) => (Operation::Write { key, value }, context()),
             (None, None) => (Operation::Delete { key }, context()),
         };
