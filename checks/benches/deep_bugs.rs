@@ -56,10 +56,10 @@ fn time_to_violation(scenario: &AnyScenario, strategies: &[Strategy], seed: u64)
     let now = || {
         Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap_or_default().as_secs_f64()
     };
-    let (begun, ticket) = (now(), Supervisor::new(u64::MAX).watch(Duration::MAX));
+    let (begun, handle) = (now(), Supervisor::new(u64::MAX).watch(Duration::MAX));
     let mut guided = Guided::new(&scenario.cluster, strategies, seed);
     while now() - begun < SECONDS {
-        if !guided.advance(1, &[0], &ticket).violated.is_empty() {
+        if !guided.advance(1, &[0], &handle).violated.is_empty() {
             return Some(now() - begun);
         }
     }

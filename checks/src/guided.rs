@@ -3,7 +3,7 @@
 
 use std::sync::mpsc::channel;
 
-use crate::explore::{AnyCluster, Cause, End, Exploration, Guided, Strategy, Ticket};
+use crate::explore::{AnyCluster, Cause, End, Exploration, Guided, SearchHandle, Strategy};
 
 /// The number of states at which the guided search begins. A smaller exhaustive search ends soon,
 /// and finds the shortest traces.
@@ -14,12 +14,12 @@ const LARGE: usize = 20_000;
 const STEPS_A_STATE: usize = 10;
 const EAGER_STEPS: usize = 2_000_000;
 
-/// Runs `explore`, which searches `cluster` under `ticket`. If the guided search violates a
+/// Runs `explore`, which searches `cluster` under `handle`. If the guided search violates a
 /// `promised` property first, the result has its trace, and ends with [`Cause::Violation`].
 pub fn beside(
     cluster: &AnyCluster,
     promised: Vec<usize>,
-    ticket: &Ticket,
+    handle: &SearchHandle,
     explore: impl FnOnce() -> Exploration,
 ) -> Exploration {
     if promised.is_empty() {
@@ -27,15 +27,15 @@ pub fn beside(
     }
     let (mut guided, mut taken, (tell, hear)) =
         (Guided::new(cluster, Strategy::ALL, 0), 0, channel());
-    ticket.between_levels(Box::new(move |states, ticket| {
-        if states < LARGE || promised.iter().any(|it| ticket.has_violated(*it)) {
+    handle.between_levels(Box::new(move |states, handle| {
+        if states < LARGE || promised.iter().any(|it| handle.has_violated(*it)) {
             return;
         }
         let due = (states * STEPS_A_STATE).min(EAGER_STEPS) + states / 4;
-        let walked = guided.advance((due as u64).saturating_sub(taken), &promised, ticket);
+        let walked = guided.advance((due as u64).saturating_sub(taken), &promised, handle);
         taken += walked.steps;
         if (walked.panicked.is_some() || !walked.violated.is_empty()) && tell.send(walked).is_ok() {
-            ticket.stop(Cause::Violation);
+            handle.stop(Cause::Violation);
         }
     }));
     let mut found = explore();

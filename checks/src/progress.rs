@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 
-use crate::explore::Ticket;
+use crate::explore::SearchHandle;
 use holdfast_text::{seconds, thousands};
 
 /// The interval between two lines.
@@ -63,7 +63,7 @@ fn new_bar(label: &'static str) -> ProgressBar {
 #[derive(Debug)]
 pub struct Progress {
     bar: ProgressBar,
-    running: BTreeMap<usize, (String, Arc<Ticket>)>,
+    running: BTreeMap<usize, (String, Arc<SearchHandle>)>,
     begun: Instant,
     told: Cell<Instant>,
 }
@@ -79,8 +79,8 @@ impl Progress {
     }
 
     /// Adds the search with this index.
-    pub fn start(&mut self, index: usize, name: &str, ticket: Arc<Ticket>) {
-        self.running.insert(index, (name.to_owned(), ticket));
+    pub fn start(&mut self, index: usize, name: &str, handle: Arc<SearchHandle>) {
+        self.running.insert(index, (name.to_owned(), handle));
         self.refresh();
     }
 
@@ -91,8 +91,8 @@ impl Progress {
     }
 
     /// The running searches, with their indices.
-    pub(crate) fn tickets(&self) -> impl Iterator<Item = (usize, &Ticket)> {
-        self.running.iter().map(|(index, (_, ticket))| (*index, &**ticket))
+    pub(crate) fn handles(&self) -> impl Iterator<Item = (usize, &SearchHandle)> {
+        self.running.iter().map(|(index, (_, handle))| (*index, &**handle))
     }
 
     /// Writes a line that stays above the bar.
@@ -102,9 +102,9 @@ impl Progress {
 
     /// Updates what is said about the running searches.
     pub fn refresh(&self) {
-        let longest = self.running.values().max_by_key(|(_, ticket)| ticket.elapsed());
-        let Some((name, ticket)) = longest else { return };
-        let longest = format!("{name}, {} states", thousands(ticket.states()));
+        let longest = self.running.values().max_by_key(|(_, handle)| handle.elapsed());
+        let Some((name, handle)) = longest else { return };
+        let longest = format!("{name}, {} states", thousands(handle.states()));
         if self.bar.is_hidden() && self.told.get().elapsed() >= INTERVAL {
             self.told.set(Instant::now());
             let (done, count) = (self.bar.position(), self.bar.length().unwrap_or_default());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::guided;
 
 use crate::catalog::{AnyScenario, Family, is_own};
-use crate::explore::{SearchOptions, Sought, Supervisor, Ticket};
+use crate::explore::{SearchHandle, SearchOptions, Sought, Supervisor};
 use crate::outcome::{Outcome, status};
 use crate::resources::Limits;
 use crate::run::exploring::Exploring;
@@ -31,9 +31,9 @@ pub(crate) fn nearest(entry: &AnyScenario, property: usize, limits: &Limits) -> 
     nearest_under(&supervisor.watch(limits.time(entry.tier)), entry, property, limits)
 }
 
-/// Like [`nearest`], for a caller that may stop the search through `ticket`.
+/// Like [`nearest`], for a caller that may stop the search through `handle`.
 pub(crate) fn nearest_under(
-    ticket: &Arc<Ticket>,
+    handle: &Arc<SearchHandle>,
     entry: &AnyScenario,
     property: usize,
     limits: &Limits,
@@ -41,11 +41,11 @@ pub(crate) fn nearest_under(
     let resources = limits.resources(std::iter::once(entry.tier), false);
     let mut promised = entry.promised();
     promised.retain(|it| *it == property && is_own() && !limits.full);
-    let judgement = entry.judgement(guided::beside(&entry.cluster, promised, ticket, || {
+    let judgement = entry.judgement(guided::beside(&entry.cluster, promised, handle, || {
         entry.cluster.explore(
             &Sought::Nearest(vec![property]),
             SearchOptions::with(limits.reductions()).threads(resources.threads),
-            ticket,
+            handle,
         )
     }));
     let mut outcome = Outcome { entry, judgement };

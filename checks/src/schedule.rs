@@ -12,7 +12,7 @@ use holdfast_space::explore::Reductions;
 
 use crate::catalog::AnyScenario;
 use crate::explore::{
-    Cause, End, Exploration, Patience, Resources, SearchOptions, Sought, Supervisor, Ticket,
+    Cause, End, Exploration, Patience, Resources, SearchHandle, SearchOptions, Sought, Supervisor,
 };
 use crate::guided;
 use crate::progress::Progress;
@@ -63,15 +63,15 @@ fn sought(scenario: &AnyScenario, ends_early: bool) -> Sought {
 
 /// An event for the progress display, which also collects the results.
 enum Event {
-    Started(usize, Arc<Ticket>),
+    Started(usize, Arc<SearchHandle>),
     Finished(usize, Box<Judgement>),
 }
 
 /// Receives the progress and results of jobs, which are identified by their index.
 pub trait Observer {
     /// Called many times a second while a job runs, and once after it has ended. It can stop the
-    /// job through `ticket`.
-    fn running(&mut self, _job: usize, _: &Ticket) {}
+    /// job through `handle`.
+    fn running(&mut self, _job: usize, _: &SearchHandle) {}
 
     /// Called with the result of a job. Returns lines to print on standard error.
     fn finished(&mut self, _job: usize, _: &Judgement) -> Vec<String> {
@@ -163,9 +163,9 @@ impl Round<'_> {
                 job.judgement(Exploration { end: End::Truncated(cause), ..nothing })
             }
             None => {
-                let ticket = self.supervisor.watch(self.patience(index));
-                let _ = tell.send(Event::Started(index, Arc::clone(&ticket)));
-                self.explore(index, &ticket)
+                let handle = self.supervisor.watch(self.patience(index));
+                let _ = tell.send(Event::Started(index, Arc::clone(&handle)));
+                self.explore(index, &handle)
             }
         };
         if self.schedule.resources.fail_fast && self.caller.is_failure(index, &judgement) {
@@ -174,7 +174,7 @@ impl Round<'_> {
         Some((index, judgement))
     }
 
-    fn explore(&self, index: usize, ticket: &Arc<Ticket>) -> Judgement {
+    fn explore(&self, index: usize, handle: &Arc<SearchHandle>) -> Judgement {
         let (job, caller, resources) = (&self.jobs[index], self.caller, &self.schedule.resources);
         let decisive = if resources.fail_fast { caller.decisive(index) } else { Vec::new() };
         let may_stop = !decisive.is_empty();
@@ -187,8 +187,8 @@ impl Round<'_> {
         let reductions = if resources.whole { Reductions::None } else { caller.reductions() };
         let threads = if self.jobs.len() == 1 { resources.threads.max(1) } else { 1 };
         let options = SearchOptions::with(reductions).threads(threads);
-        let mut found = guided::beside(&job.cluster, caller.guided(index), ticket, || {
-            job.cluster.explore(&sought, options.recording(caller.traffic(index)), ticket)
+        let mut found = guided::beside(&job.cluster, caller.guided(index), handle, || {
+            job.cluster.explore(&sought, options.recording(caller.traffic(index)), handle)
         });
         if may_stop && matches!(found.end, End::Satisfied) {
             found.end = End::Truncated(Cause::Failure);
@@ -223,10 +223,10 @@ fn gather(
     let mut results = vec![None; jobs.len()];
     loop {
         match hear.recv_timeout(REFRESH) {
-            Ok(Event::Started(index, ticket)) => progress.start(index, jobs[index].name, ticket),
+            Ok(Event::Started(index, handle)) => progress.start(index, jobs[index].name, handle),
             Ok(Event::Finished(index, judgement)) => {
-                let own = progress.tickets().filter(|(other, _)| *other == index);
-                own.for_each(|(_, ticket)| observer.running(index, ticket));
+                let own = progress.handles().filter(|(other, _)| *other == index);
+                own.for_each(|(_, handle)| observer.running(index, handle));
                 progress.finish(index);
                 observer.finished(index, &judgement).iter().for_each(|line| progress.say(line));
                 results[index] = Some(*judgement);
@@ -234,7 +234,7 @@ fn gather(
             Err(RecvTimeoutError::Timeout) => progress.refresh(),
             Err(RecvTimeoutError::Disconnected) => break,
         }
-        progress.tickets().for_each(|(index, ticket)| observer.running(index, ticket));
+        progress.handles().for_each(|(index, handle)| observer.running(index, handle));
     }
     results.into_iter().map(|result| result.expect("every job has a result")).collect()
 }

@@ -9,7 +9,9 @@ use holdfast_cluster::Kind;
 
 use crate::catalog::AnyScenario;
 use crate::explore::on_threads;
-use crate::explore::{Guided, Strategy, Supervisor, Ticket, Trace, Walked, Walking, interrupt};
+use crate::explore::{
+    Guided, SearchHandle, Strategy, Supervisor, Trace, Walked, Walking, interrupt,
+};
 use crate::verdict::Statement;
 
 /// About the number of steps that are taken in one cluster before the next, in the first round. It
@@ -73,7 +75,7 @@ pub type Promised<'a> = &'a (dyn Fn(usize, &Statement) -> bool + Sync);
 /// Treats every property as guaranteed in every place.
 pub const EVERYWHERE: Promised<'static> = &|_, _| true;
 
-/// Walks through `places` in turn until the ticket is stopped, a handler panics, or all `sought`
+/// Walks through `places` in turn until the handle is stopped, a handler panics, or all `sought`
 /// properties are violated. Only invariants and guarantees count: a walk cannot show that something
 /// never happens. A violation in a place where the property `is_promised` is preferred.
 #[must_use]
@@ -82,7 +84,7 @@ pub fn walk(
     gait: Gait,
     sought: impl Fn(&Statement) -> bool,
     is_promised: Promised<'_>,
-    ticket: &Arc<Ticket>,
+    handle: &Arc<SearchHandle>,
 ) -> Walks {
     // With fewer places than threads, several walk in each.
     let shares = (gait.threads as usize).div_ceil(places.len().max(1));
@@ -102,7 +104,7 @@ pub fn walk(
         .map(|it| &it.cluster);
     let mut guided = only.map(|it| Guided::new(it, Strategy::ALL, gait.seed));
     let largest = batch * GROWTH;
-    while !ticket.is_stopped() && !interrupt::is_raised() {
+    while !handle.is_stopped() && !interrupt::is_raised() {
         let before = walks.count;
         let open: Vec<_> =
             (0..places.len()).map(|at| walks.open(places, at, &sought, is_promised)).collect();
@@ -111,7 +113,7 @@ pub fn walk(
                 seed.wrapping_add(share * batch),
                 walking.lock().unwrap_or_else(PoisonError::into_inner),
             );
-            (*at, walking(first..first.saturating_add(batch), gait.steps, &open[*at], ticket))
+            (*at, walking(first..first.saturating_add(batch), gait.steps, &open[*at], handle))
         };
         for (at, walked) in on_threads(&walkers, gait.threads as usize, walk) {
             walks.take(places, at, walked, is_promised);
@@ -119,7 +121,7 @@ pub fn walk(
         if let Some(guided) = guided.as_mut().filter(|_| walks.panicked.is_none()) {
             let steps = GUIDED_STEPS * batch * gait.steps as u64;
             let walked =
-                guided.advance(steps, &walks.open(places, 0, &sought, is_promised), ticket);
+                guided.advance(steps, &walks.open(places, 0, &sought, is_promised), handle);
             walks.take(places, 0, walked, is_promised);
         }
         (seed, batch) = (seed.wrapping_add(shares as u64 * batch), largest.min(2 * batch));
@@ -140,12 +142,12 @@ pub fn walk_each(
     is_promised: Promised<'_>,
 ) -> Walks {
     let seeds = || gait.seed..gait.seed.saturating_add(count);
-    let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
+    let handle = Supervisor::new(u64::MAX).watch(Duration::MAX);
     let mut walks = Walks::default();
     let open = |at| (at, Walks::default().open(places, at, &sought, is_promised));
     let open: Vec<_> = (0..places.len()).map(open).collect();
     let walk =
-        |(at, open): &(usize, Vec<_>)| places[*at].cluster.walk(seeds(), gait.steps, open, &ticket);
+        |(at, open): &(usize, Vec<_>)| places[*at].cluster.walk(seeds(), gait.steps, open, &handle);
     for (at, walked) in on_threads(&open, gait.threads as usize, walk).into_iter().enumerate() {
         walks.take(places, at, walked, is_promised);
     }

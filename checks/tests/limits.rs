@@ -1,4 +1,4 @@
-//! Tests of tickets: the shorter time limit after a violation, pauses, and what a search reports.
+//! Tests of handles: the shorter time limit after a violation, pauses, and what a search reports.
 
 use std::thread;
 use std::time::Duration;
@@ -16,14 +16,14 @@ fn a_violation_shortens_the_time_limit_of_all_searches() {
     let supervisor = Supervisor::new(4 << 30);
     let patience = Patience { time: MINUTE, once_violated: AT_ONCE };
     let unhurried = supervisor.watch(MINUTE);
-    let ticket = supervisor.watch(patience);
-    let exploration = large.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
+    let handle = supervisor.watch(patience);
+    let exploration = large.cluster.explore(&Sought::Everything, SearchOptions::default(), &handle);
     let end = &exploration.end;
     assert!(matches!(end, End::Truncated(Cause::Violation)), "{end:?}");
     assert!(exploration.traces.iter().any(Option::is_some), "what was found is kept");
 
-    let ticket = supervisor.watch(patience);
-    let exploration = large.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
+    let handle = supervisor.watch(patience);
+    let exploration = large.cluster.explore(&Sought::Everything, SearchOptions::default(), &handle);
     let end = &exploration.end;
     assert!(matches!(end, End::Truncated(Cause::Violation)), "{end:?}");
     assert_eq!(exploration.states.min(1), exploration.states, "it has not begun");
@@ -41,25 +41,25 @@ fn a_paused_search_explores_nothing_until_it_goes_on_or_is_stopped() {
         &supervisor.watch(MINUTE),
     );
     for goes_on in [true, false] {
-        let ticket = supervisor.watch(MINUTE);
-        ticket.set_paused(true);
+        let handle = supervisor.watch(MINUTE);
+        handle.set_paused(true);
         let exploration = thread::scope(|scope| {
             let search = scope.spawn(|| {
-                small.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket)
+                small.cluster.explore(&Sought::Everything, SearchOptions::default(), &handle)
             });
             thread::sleep(Duration::from_millis(100));
-            assert_eq!(ticket.states(), 0);
+            assert_eq!(handle.states(), 0);
             if goes_on {
-                ticket.set_paused(false)
+                handle.set_paused(false)
             } else {
-                ticket.stop(Cause::Time)
+                handle.stop(Cause::Time)
             }
             search.join().expect("a search does not panic")
         });
         assert_eq!(matches!(exploration.end, End::Exhausted), goes_on);
         assert_eq!(exploration.traces == unpaused.traces, goes_on);
         let lost = small.property("no-acknowledged-update-is-lost").expect("it is judged");
-        assert_eq!(ticket.has_violated(lost), goes_on);
+        assert_eq!(handle.has_violated(lost), goes_on);
     }
 }
 
@@ -67,11 +67,11 @@ fn a_paused_search_explores_nothing_until_it_goes_on_or_is_stopped() {
 fn a_search_reports_the_states_of_each_replica() {
     let families = families();
     let small = find(&families, "asynchronous-failover").expect("the table has it");
-    let ticket = Supervisor::new(4 << 30).watch(MINUTE);
+    let handle = Supervisor::new(4 << 30).watch(MINUTE);
     let states =
-        small.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket).states;
-    let [(leader, one), (follower, other)] = ticket.replica_states() else {
-        panic!("it has two replicas: {:?}", ticket.replica_states())
+        small.cluster.explore(&Sought::Everything, SearchOptions::default(), &handle).states;
+    let [(leader, one), (follower, other)] = handle.replica_states() else {
+        panic!("it has two replicas: {:?}", handle.replica_states())
     };
     assert_eq!([leader, follower], ["Replica 0", "Replica 1"]);
     assert!((2..states).contains(one) && (2..states).contains(other), "{one}, {other}");

@@ -195,7 +195,7 @@ fn a_walk_ends_at_a_panic_with_its_trace() {
     {
         let cluster =
             cluster(place, vec![Property::invariant("all-is-well", "All is well.", |_| true)]);
-        let walked = supervised(|ticket| erased(&cluster).walk(0..200, 50, &[0], ticket));
+        let walked = supervised(|handle| erased(&cluster).walk(0..200, 50, &[0], handle));
         assert_eq!(walked.panicked.map(|(_, trace)| trace.steps()), steps);
     }
 }

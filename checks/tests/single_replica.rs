@@ -21,7 +21,7 @@ fn steps_are_right_in_whole_clusters_too() {
         for world in some(worlds, 3) {
             let mut walking = world.cluster.walking(100_000);
             let sought = [world.property(PROPERTY).expect("it is judged")];
-            let walked = supervised(|ticket| walking(0..6, 1_000, &sought, ticket));
+            let walked = supervised(|handle| walking(0..6, 1_000, &sought, handle));
             let found = walked.violated.first().map(|(_, seed, trace)| (seed, &trace.violation));
             assert_eq!(found, None, "{}", world.name);
             assert!(walked.panicked.is_none(), "{}", world.name);

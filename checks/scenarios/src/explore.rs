@@ -4,7 +4,7 @@ pub use holdfast_search::found::{Sought, Then};
 pub use holdfast_search::interrupt;
 pub use holdfast_search::silence::silently;
 pub use holdfast_search::storage::{Checkpointing, Kept, Storage};
-pub use holdfast_search::supervisor::{Cause, Patience, Supervisor, Ticket};
+pub use holdfast_search::supervisor::{Cause, Patience, SearchHandle, Supervisor};
 pub use holdfast_space::any::AnyCluster;
 pub use holdfast_space::explore::{End, Engine, Exploration, SearchOptions};
 pub use holdfast_space::explore::{Merging, Reductions, Resources};

@@ -12,7 +12,7 @@ use super::measurement::Measurement;
 use crate::catalog::{AnyScenario, Family, entries, families, find};
 use crate::error::Failure;
 use crate::explore::{
-    End, Engine, Exploration, Reductions, SearchOptions, Sought, Storage, Supervisor, Ticket,
+    End, Engine, Exploration, Reductions, SearchHandle, SearchOptions, Sought, Storage, Supervisor,
 };
 use crate::resources::Limits;
 use crate::run::exploring::Exploring;
@@ -101,8 +101,8 @@ impl Request {
         let compressed = search == Search::Compressed;
         let storage = Storage { compressed, ..Storage::PLAIN };
         let supervisor = Supervisor::new(self.memory).storing(storage);
-        let ticket = supervisor.watch(self.time);
-        let (explored, taken) = watched(|| search.explore(entry, &ticket));
+        let handle = supervisor.watch(self.time);
+        let (explored, taken) = watched(|| search.explore(entry, &handle));
         if let End::Panicked { message, .. } = &explored.end {
             let said = format!("{}: {search} panicked: {message}", entry.name);
             return Err(Failure::Usage(said));
@@ -111,7 +111,7 @@ impl Request {
         // Stateright counts the first state as a step.
         let is_stateright = matches!(search, Search::BreadthFirst | Search::DepthFirst);
         let steps = counted.saturating_sub(usize::from(is_stateright));
-        let (columns, truncated) = (entry.cluster.columns(), ticket.cause());
+        let (columns, truncated) = (entry.cluster.columns(), handle.cause());
         let Exploration { states, depth, bytes, .. } = explored;
         Ok(Measurement { columns, states, steps, depth, bytes, truncated, ..taken })
     }
@@ -122,11 +122,11 @@ impl Request {
         let (mut states, mut steps, mut unfinished) = (0, 0, 0);
         let ((), taken) = watched(|| {
             for entry in quick(&families) {
-                let ticket = supervisor.watch(each);
-                let explored = search.judge(entry, &ticket);
+                let handle = supervisor.watch(each);
+                let explored = search.judge(entry, &handle);
                 states += explored.states;
                 steps += explored.generated.unwrap_or_default();
-                unfinished += usize::from(ticket.cause().is_some());
+                unfinished += usize::from(handle.cause().is_some());
             }
         });
         Measurement { states, steps, unfinished, ..taken }
@@ -168,18 +168,18 @@ impl Search {
 
     /// Explores until all verdicts are known, as `check run` does: with symmetry reduction and
     /// merging, if the search has them.
-    fn judge(self, entry: &AnyScenario, ticket: &Arc<Ticket>) -> Exploration {
+    fn judge(self, entry: &AnyScenario, handle: &Arc<SearchHandle>) -> Exploration {
         match self {
             Self::Engine { threads } => entry.cluster.explore(
                 &Sought::Everything,
                 SearchOptions::with(Reductions::USUAL).threads(threads),
-                ticket,
+                handle,
             ),
-            Self::Compressed | Self::BreadthFirst | Self::DepthFirst => self.explore(entry, ticket),
+            Self::Compressed | Self::BreadthFirst | Self::DepthFirst => self.explore(entry, handle),
         }
     }
 
-    fn explore(self, entry: &AnyScenario, ticket: &Arc<Ticket>) -> Exploration {
+    fn explore(self, entry: &AnyScenario, handle: &Arc<SearchHandle>) -> Exploration {
         // Without symmetry reduction, which Stateright's searches do not have here.
         let options = match self {
             Self::Engine { threads } => SearchOptions::with(Reductions::None).threads(threads),
@@ -187,7 +187,7 @@ impl Search {
             Self::BreadthFirst => SearchOptions::by(Engine::Stateright),
             Self::DepthFirst => SearchOptions::by(Engine::StaterightDepthFirst),
         };
-        entry.cluster.explore(&Sought::Everything, options, ticket)
+        entry.cluster.explore(&Sought::Everything, options, handle)
     }
 }
 

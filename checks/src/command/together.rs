@@ -86,14 +86,14 @@ impl<'a> Joined<'a> {
         })?;
         let resources = limits.resources([entry.tier].into_iter(), false);
         let supervisor = Supervisor::new(resources.memory);
-        let ticket = supervisor.watch(limits.time(entry.tier));
+        let handle = supervisor.watch(limits.time(entry.tier));
         let properties = entry.claims.iter().map(|(what, _)| what.name);
         let put_as = format!("{} {:?}", entry.put_as(), properties.collect::<Vec<_>>());
         let team = Team::Processes { part: &part, scenario: entry.name, put_as: &put_as };
         let mut progress = Progress::new(1);
-        progress.start(0, entry.name, Arc::clone(&ticket));
+        progress.start(0, entry.name, Arc::clone(&handle));
         let (exploration, share) = thread::scope(|scope| {
-            let explored = scope.spawn(|| entry.cluster.explore_together(&team, &ticket));
+            let explored = scope.spawn(|| entry.cluster.explore_together(&team, &handle));
             while !explored.is_finished() {
                 progress.refresh();
                 thread::sleep(REFRESH);

@@ -14,7 +14,7 @@ use stateright::Model;
 use super::model::{Explored, Paths};
 use super::searches::{GRACE, Searches, Unanswered, Watch};
 use crate::catalog::AnyScenario;
-use crate::explore::{End, Engine, SearchOptions, Sought, Supervisor, Then, Ticket};
+use crate::explore::{End, Engine, SearchHandle, SearchOptions, Sought, Supervisor, Then};
 use crate::outcome::harm::with_losses;
 use crate::report::html::trace::{Exhibit, Source, finding, spelt};
 use crate::resources::Limits;
@@ -61,7 +61,7 @@ impl OpenScenario {
         limits: Limits,
         watch: &Watch,
     ) -> Arc<Self> {
-        let search = |ticket: &_| nearest_under(ticket, entry, property, &limits);
+        let search = |handle: &_| nearest_under(handle, entry, property, &limits);
         let mut found = limited(&limits, limits.time(entry.tier), watch, search);
         Self::open(Exhibit::of(entry, vec![found.judged.swap_remove(property)]), limits)
     }
@@ -185,11 +185,11 @@ fn limited<T>(
     limits: &Limits,
     time: Duration,
     watch: &Watch,
-    search: impl FnOnce(&Arc<Ticket>) -> T,
+    search: impl FnOnce(&Arc<SearchHandle>) -> T,
 ) -> T {
     let supervisor = Supervisor::new(limits.resources(std::iter::empty(), false).memory);
-    let ticket = supervisor.watch(time);
-    watch.over(&ticket, || search(&ticket))
+    let handle = supervisor.watch(time);
+    watch.over(&handle, || search(&handle))
 }
 
 /// The first result within [`PATIENCE`].

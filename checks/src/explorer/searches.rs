@@ -10,7 +10,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::explore::{Cause, Ticket};
+use crate::explore::{Cause, SearchHandle};
 use crate::schedule::Observer;
 use holdfast_text::thousands;
 
@@ -103,15 +103,15 @@ impl<T: Send + 'static> Search<T> {
 }
 
 impl Watch {
-    /// Runs `search`, which belongs to `ticket`, under this watch.
-    pub(super) fn over<T>(mut self: &Self, ticket: &Ticket, search: impl FnOnce() -> T) -> T {
+    /// Runs `search`, which belongs to `handle`, under this watch.
+    pub(super) fn over<T>(mut self: &Self, handle: &SearchHandle, search: impl FnOnce() -> T) -> T {
         let (running, ended) = std::sync::mpsc::channel::<()>();
         thread::scope(|scope| {
             scope.spawn(move || {
                 while ended.recv_timeout(WAIT / 5)
                     == Err(std::sync::mpsc::RecvTimeoutError::Timeout)
                 {
-                    self.running(0, ticket);
+                    self.running(0, handle);
                 }
             });
             let _running = running;
@@ -130,11 +130,11 @@ impl Watch {
 }
 
 impl Observer for &Watch {
-    fn running(&mut self, _: usize, ticket: &Ticket) {
-        self.states.store(ticket.states(), Ordering::Relaxed);
+    fn running(&mut self, _: usize, handle: &SearchHandle) {
+        self.states.store(handle.states(), Ordering::Relaxed);
         if self.is_abandoned() || locked(&self.asked).elapsed() > self.grace {
             self.is_abandoned.store(true, Ordering::SeqCst);
-            ticket.stop(Cause::Interrupted);
+            handle.stop(Cause::Interrupted);
         }
     }
 }
@@ -174,13 +174,13 @@ mod tests {
         let (searches, (tell, told)) = (Searches::default(), channel());
         let first = searches.result("left".into(), Duration::ZERO, move |watch| {
             let supervisor = Supervisor::new(u64::MAX);
-            let ticket = supervisor.watch(LONG);
-            watch.over(&ticket, || {
-                while !ticket.is_stopped() {
+            let handle = supervisor.watch(LONG);
+            watch.over(&handle, || {
+                while !handle.is_stopped() {
                     thread::sleep(Duration::from_millis(5));
                 }
             });
-            tell.send(ticket.cause()).map(|()| 1).map_err(|it| it.to_string())
+            tell.send(handle.cause()).map(|()| 1).map_err(|it| it.to_string())
         });
         assert!(matches!(first, Err(Unanswered::Running(_))));
         assert_eq!(told.recv(), Ok(Some(Cause::Interrupted)));

@@ -9,7 +9,9 @@ use holdfast_switch::counters::with_call_limit;
 use serde::{Deserialize, Serialize};
 
 use crate::catalog::{AnyScenario, Family};
-use crate::explore::{Cause, Exploration, Reductions, SearchOptions, Sought, Supervisor, Ticket};
+use crate::explore::{
+    Cause, Exploration, Reductions, SearchHandle, SearchOptions, Sought, Supervisor,
+};
 use crate::verdict::{Judgement, Kind};
 
 /// The size of a search, or a limit on that size.
@@ -71,8 +73,8 @@ fn judge(
     (sought, reductions): (&Sought, Reductions),
     limit: Work,
 ) -> (Judgement, Work) {
-    let (exploration, work) = within(limit, supervisor, |ticket| {
-        entry.cluster.explore(sought, SearchOptions::with(reductions), ticket)
+    let (exploration, work) = within(limit, supervisor, |handle| {
+        entry.cluster.explore(sought, SearchOptions::with(reductions), handle)
     });
     (entry.judgement(exploration), work)
 }
@@ -81,13 +83,13 @@ fn judge(
 pub(crate) fn within(
     limit: Work,
     supervisor: &Supervisor,
-    search: impl FnOnce(&Arc<Ticket>) -> Exploration,
+    search: impl FnOnce(&Arc<SearchHandle>) -> Exploration,
 ) -> (Exploration, Work) {
-    let ticket = supervisor.watch(Duration::MAX);
-    ticket.limit_states(limit.states);
-    let stopped = Arc::clone(&ticket);
+    let handle = supervisor.watch(Duration::MAX);
+    handle.limit_states(limit.states);
+    let stopped = Arc::clone(&handle);
     let (exploration, calls) =
-        with_call_limit(limit.calls, move || stopped.stop(Cause::Time), || search(&ticket));
+        with_call_limit(limit.calls, move || stopped.stop(Cause::Time), || search(&handle));
     let states = exploration.states;
     (exploration, Work { states, calls })
 }

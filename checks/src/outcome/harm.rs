@@ -39,10 +39,10 @@ impl Harm {
         harms.first()?;
 
         let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
-        let ticket = supervisor.watch(Duration::MAX);
-        ticket.limit_states(MOST_STATES);
+        let handle = supervisor.watch(Duration::MAX);
+        handle.limit_states(MOST_STATES);
         let options = SearchOptions::by(Engine::After(path));
-        let mut found = case.cluster.explore(&Sought::Any(harms.clone()), options, &ticket).traces;
+        let mut found = case.cluster.explore(&Sought::Any(harms.clone()), options, &handle).traces;
         let each = harms.into_iter().filter_map(|at| Some((at, found.get_mut(at)?.take()?)));
         let (at, trace) = each.min_by_key(|(_, it)| (it.steps(), it.length()))?;
         Some(Self { statement: case.claims[at].0, trace })

@@ -11,7 +11,7 @@ use std::thread::{self, JoinHandle};
 use holdfast_search::found::Row;
 use holdfast_search::graph::{Counts, Cut, Graph, search_graph};
 use holdfast_search::silence::message;
-use holdfast_search::supervisor::{Cause, Supervisor, Ticket};
+use holdfast_search::supervisor::{Cause, SearchHandle, Supervisor};
 use stateright::actor::{Actor, ActorModel, ActorModelAction, ActorModelState};
 use stateright::{Checker, Model, Path};
 
@@ -49,7 +49,7 @@ struct Outcome<A: SharedActor, H> {
 }
 
 /// Ends the search when its checker is dropped.
-struct Running(Arc<Ticket>);
+struct Running(Arc<SearchHandle>);
 
 impl Drop for Running {
     fn drop(&mut self) {
@@ -63,18 +63,18 @@ impl<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory> HoldfastChecker
     ) -> Self {
         let (model, supervisor) = (Arc::new(model), Supervisor::new(memory));
         let status = Arc::new(Status { counts: Mutex::default(), outcome: OnceLock::new() });
-        let ticket = supervisor.watch(time);
-        let shared = (Arc::clone(&model), Arc::clone(&status), Arc::clone(&ticket));
+        let handle = supervisor.watch(time);
+        let shared = (Arc::clone(&model), Arc::clone(&status), Arc::clone(&handle));
         let thread = thread::spawn(move || {
-            let ((model, status, ticket), _supervisor) = (shared, supervisor);
+            let ((model, status, handle), _supervisor) = (shared, supervisor);
             let search =
-                AssertUnwindSafe(|| status.search(&model, &hints, threads, (depth, &ticket)));
+                AssertUnwindSafe(|| status.search(&model, &hints, threads, (depth, &handle)));
             let outcome = catch_unwind(search).unwrap_or_else(|it| Err(message(&*it)));
             // `serve` needs the model for itself as soon as there is an outcome.
             drop(model);
             status.outcome.get_or_init(|| outcome);
         });
-        Self { model, status, thread: Some(thread), _running: Running(ticket) }
+        Self { model, status, thread: Some(thread), _running: Running(handle) }
     }
 
     /// Prints a link to each discovery, and serves Stateright's Explorer at `address` until the
@@ -113,7 +113,7 @@ impl<A: SharedActor, H: SharedHistory> Status<A, H> {
         model: &ActorModel<A, C, H>,
         hints: &[Reads],
         threads: usize,
-        limits: (usize, &Ticket),
+        limits: (usize, &SearchHandle),
     ) -> Result<Outcome<A, H>, String> {
         let (parts, first) = (Parts::new(model), model.init_states().swap_remove(0));
         let judge = |_| Box::new(Judge::new(&parts, hints, first.clone())) as Box<dyn Graph>;

@@ -155,11 +155,11 @@ fn a_search_that_ends_early_finds_the_same_with_any_number_of_threads() {
     });
     let digits = Cluster { clients: &[], ..cluster(notes_writes, Environment::CALM, &[zeros]) };
     let [one, two] = [1, 2].map(|threads| {
-        let found = supervised(|ticket| {
+        let found = supervised(|handle| {
             erased(&digits).explore(
                 &Sought::Nearest(vec![0]),
                 SearchOptions::default().threads(threads),
-                ticket,
+                handle,
             )
         });
         (found.states, matches!(found.end, End::Satisfied))
@@ -169,10 +169,10 @@ fn a_search_that_ends_early_finds_the_same_with_any_number_of_threads() {
 
 #[test]
 fn an_error_of_the_disk_is_reported_after_a_time_limit() {
-    let cause = supervised(|ticket| {
-        ticket.stop(Cause::Time);
-        ticket.stop(Cause::Disk("the disk is full".to_owned()));
-        ticket.cause()
+    let cause = supervised(|handle| {
+        handle.stop(Cause::Time);
+        handle.stop(Cause::Disk("the disk is full".to_owned()));
+        handle.cause()
     });
     assert_eq!(cause, Some(Cause::Disk("out of time, and the disk is full".to_owned())));
 }

@@ -78,7 +78,7 @@ impl Bug {
         if !property.is_liveness() {
             // Walks end at the first violation.
             let seeds = if steps.is_some() { 0..100_000 } else { 0..300 };
-            let walked = supervised(|ticket| erased(&cluster).walk(seeds, 30, &[0], ticket));
+            let walked = supervised(|handle| erased(&cluster).walk(seeds, 30, &[0], handle));
             assert_eq!(walked.violated.len(), steps.iter().len(), "walks in {environment:?}");
         }
         steps.is_some()

@@ -27,7 +27,7 @@ fn each_strategy_finds_a_deep_bug_with_a_trace_that_the_cluster_repeats() {
     ] {
         let entry = loosened(name);
         let mut guided = Guided::new(&entry.cluster, &[strategy], 1);
-        let walked = supervised(|ticket| guided.advance(5_000_000, &[0], ticket));
+        let walked = supervised(|handle| guided.advance(5_000_000, &[0], handle));
         let [(_, _, trace)] = &walked.violated[..] else { panic!("{strategy:?} misses {name}") };
         assert!(entry.cluster.retrace(&trace.path, 0).is_some(), "{name}");
     }
@@ -40,7 +40,7 @@ fn the_guided_search_violates_nothing_that_holds_in_all_states() {
     let is_checked = |it: &AnyScenario| it.promised().len() > 3;
     for (entry, _) in few(of_size(500..20_000).filter(|(it, _)| is_checked(it)), 20) {
         let mut guided = Guided::new(&entry.cluster, Strategy::ALL, 0);
-        let walked = supervised(|ticket| guided.advance(STEPS, &entry.promised(), ticket));
+        let walked = supervised(|handle| guided.advance(STEPS, &entry.promised(), handle));
         assert!(
             walked.steps >= STEPS && walked.violated.is_empty() && walked.panicked.is_none(),
             "{}",
@@ -53,12 +53,12 @@ fn the_guided_search_violates_nothing_that_holds_in_all_states() {
 fn a_large_search_ends_with_the_same_guided_trace_on_any_number_of_threads() {
     let entry = loosened("old-entries-count");
     let [one, three] = [1, 3].map(|threads| {
-        supervised(|ticket| {
-            beside(&entry.cluster, vec![0], ticket, || {
+        supervised(|handle| {
+            beside(&entry.cluster, vec![0], handle, || {
                 entry.cluster.explore(
                     &Sought::Everything,
                     SearchOptions::default().threads(threads),
-                    ticket,
+                    handle,
                 )
             })
         })

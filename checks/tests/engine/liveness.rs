@@ -135,9 +135,9 @@ fn traces_separate_the_cycle_from_the_path_to_it() {
 fn a_search_that_was_stopped_decides_nothing() {
     let graph = Graph { edges: vec![vec![1], vec![0]], due: 1, good: 0 };
     let cluster = graph.cluster(vec![SETTLES, RECOVERS]);
-    let exploration = supervised(|ticket| {
-        ticket.stop(Cause::Interrupted);
-        erased(&cluster).explore(&Sought::Everything, SearchOptions::default(), ticket)
+    let exploration = supervised(|handle| {
+        handle.stop(Cause::Interrupted);
+        erased(&cluster).explore(&Sought::Everything, SearchOptions::default(), handle)
     });
     assert!(matches!(exploration.end, End::Truncated(Cause::Interrupted)));
     for trace in &exploration.traces {

@@ -25,8 +25,8 @@ fn paths(exploration: &Exploration) -> Vec<Option<&[usize]>> {
 fn compare(entry: &AnyScenario, found: &Exploration) {
     let sought = Sought::Everything;
     // Stateright needs many minutes for a million states.
-    let reference = supervised_for(Duration::from_hours(1), |ticket| {
-        entry.cluster.explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
+    let reference = supervised_for(Duration::from_hours(1), |handle| {
+        entry.cluster.explore(&sought, SearchOptions::by(Engine::Stateright), handle)
     });
     assert!(matches!(reference.end, End::Exhausted), "{}: {:?}", entry.name, reference.end);
     assert!(matches!(found.end, End::Exhausted), "{}: {:?}", entry.name, found.end);

@@ -19,8 +19,8 @@ const LARGE: usize = 20_000;
 const EACH: usize = 6;
 
 fn explored(entry: &AnyScenario, threads: usize, storage: Storage) -> Exploration {
-    let ticket = Supervisor::new(MEMORY).storing(storage).watch(TIME);
-    entry.cluster.explore(&Sought::Everything, SearchOptions::default().threads(threads), &ticket)
+    let handle = Supervisor::new(MEMORY).storing(storage).watch(TIME);
+    entry.cluster.explore(&Sought::Everything, SearchOptions::default().threads(threads), &handle)
 }
 
 fn assert_same(entry: &AnyScenario, found: &Exploration, expected: &Exploration) {

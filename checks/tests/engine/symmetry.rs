@@ -90,9 +90,9 @@ fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
 fn the_symmetries_of_thorough_scenarios_are_accepted() {
     let families = families();
     for entry in declaring(Tier::Thorough, &families) {
-        let end = supervised(|ticket| {
-            ticket.stop(Cause::Interrupted);
-            entry.cluster.explore(&Sought::Everything, SearchOptions::default(), ticket).end
+        let end = supervised(|handle| {
+            handle.stop(Cause::Interrupted);
+            entry.cluster.explore(&Sought::Everything, SearchOptions::default(), handle).end
         });
         assert!(matches!(end, End::Truncated(Cause::Interrupted)), "{}: {end:?}", entry.name);
     }

@@ -20,17 +20,17 @@ const MEMORY: u64 = 4 << 30;
 /// The result of one process, if it finishes within `time`.
 fn alone(cluster: &AnyCluster, time: Duration) -> Option<Exploration> {
     let supervisor = Supervisor::new(MEMORY);
-    let ticket = supervisor.watch(time);
+    let handle = supervisor.watch(time);
     let exploration =
-        cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::Symmetry), &ticket);
-    (!ticket.is_stopped()).then(|| of_states_only(exploration))
+        cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::Symmetry), &handle);
+    (!handle.is_stopped()).then(|| of_states_only(exploration))
 }
 
 /// Checks that all results are the same, except time and memory.
 fn assert_same(name: &str, cluster: &AnyCluster, peers: usize, alone: &Exploration) -> usize {
     let supervisor = Supervisor::new(MEMORY);
-    let ticket = supervisor.watch(TIME);
-    let explored = cluster.explore_together(&Team::Threads(peers), &ticket);
+    let handle = supervisor.watch(TIME);
+    let explored = cluster.explore_together(&Team::Threads(peers), &handle);
     let (together, share) = explored.expect("nothing has to come true in the end");
     assert_eq!(together.states, alone.states, "states of {name} with {peers} peers");
     assert_eq!(together.depth, alone.depth, "depth of {name} with {peers} peers");
@@ -93,8 +93,8 @@ fn shared_searches_refuse_liveness_properties() {
         |entry: &&AnyScenario| entry.claims.iter().any(|(what, _)| what.kind == Kind::Liveness);
     let entry = entries(&families).find(is_liveness).expect("the table has some");
     let supervisor = Supervisor::new(MEMORY);
-    let ticket = supervisor.watch(TIME);
-    let refused = entry.cluster.explore_together(&Team::Threads(2), &ticket);
+    let handle = supervisor.watch(TIME);
+    let refused = entry.cluster.explore_together(&Team::Threads(2), &handle);
     let told = refused.expect_err("it is not judged").to_string();
     assert!(told.contains("judged in one process only"), "{told}");
 }

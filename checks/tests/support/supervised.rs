@@ -7,7 +7,7 @@ use holdfast_check::catalog::{families, find};
 use holdfast_check::explore::{
     AnyCluster, End, Engine, Exploration, Reductions, SearchOptions, Sought,
 };
-use holdfast_check::explore::{Supervisor, Ticket};
+use holdfast_check::explore::{SearchHandle, Supervisor};
 use holdfast_check::verdict::{Judgement, Statement, Status};
 use holdfast_cluster::{Client, Cluster, Environment, Narrate, Property, Scenario};
 use holdfast_contract::protocol::Protocol;
@@ -31,25 +31,28 @@ pub(crate) fn erased<P: Narrate>(cluster: &Cluster<P>) -> AnyCluster {
 }
 
 /// The result of `explore` under a supervisor that lives until it ends.
-pub(crate) fn supervised<T>(explore: impl FnOnce(&Arc<Ticket>) -> T) -> T {
+pub(crate) fn supervised<T>(explore: impl FnOnce(&Arc<SearchHandle>) -> T) -> T {
     supervised_for(TIME, explore)
 }
 
 /// Like [`supervised`], but with the time limit `time`.
-pub(crate) fn supervised_for<T>(time: Duration, explore: impl FnOnce(&Arc<Ticket>) -> T) -> T {
+pub(crate) fn supervised_for<T>(
+    time: Duration,
+    explore: impl FnOnce(&Arc<SearchHandle>) -> T,
+) -> T {
     let supervisor = Supervisor::new(MEMORY);
     explore(&supervisor.watch(time))
 }
 
 /// The result of a search of all states.
 pub(crate) fn searched(cluster: &AnyCluster, options: SearchOptions<'_>) -> Exploration {
-    supervised(|ticket| cluster.explore(&Sought::Everything, options, ticket))
+    supervised(|handle| cluster.explore(&Sought::Everything, options, handle))
 }
 
 /// The result of a search that ends at the nearest violation or witness of `property`.
 pub(crate) fn nearest(cluster: &AnyCluster, property: usize) -> Exploration {
     let sought = Sought::Nearest(vec![property]);
-    supervised(|ticket| cluster.explore(&sought, SearchOptions::default(), ticket))
+    supervised(|handle| cluster.explore(&sought, SearchOptions::default(), handle))
 }
 
 /// A complete search that counts the same states as Stateright. `explore` may leave out losses.

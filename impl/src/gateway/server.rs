@@ -372,10 +372,10 @@ impl<S: Read + Write> Server<S> {
                 self.work.lanes.on_finished(finished, now);
             }
             self.work.ask_for_lanes(now);
-            for (ticket, ended) in self.work.lanes.take_ended() {
-                let id = ticket.connection;
+            for (job_id, ended) in self.work.lanes.take_ended() {
+                let id = job_id.connection;
                 if let Some(connection) = self.connections.get_mut(&id) {
-                    self.work.on_ended(connection, ticket, ended);
+                    self.work.on_ended(connection, job_id, ended);
                     self.activate(id);
                 }
             }

@@ -30,8 +30,8 @@ use crate::hosted::{self, Coordination, Found};
 use crate::native::Failure;
 use crate::redis::codec::Response;
 use crate::redis::command::{
-    Cursors, Database, Ended, Ending, Expiry, Facts, Job, Local, Plan, Scripts, Session, Shown,
-    Ticket, Topology, Updated, Wait,
+    Cursors, Database, Ended, Ending, Expiry, Facts, Job, JobId, Local, Plan, Scripts, Session,
+    Shown, Topology, Updated, Wait,
 };
 use crate::submission::{Addresses, Status, Submitter};
 use crate::time;
@@ -271,9 +271,9 @@ impl Work {
                     } else {
                         seen
                     };
-                    let ticket = Ticket { connection: id, command: place.0 };
+                    let job_id = JobId { connection: id, command: place.0 };
                     let deadline = deadline.unwrap_or(now + self.config.deadline);
-                    self.lanes.submit(Job { ticket, transaction, seen, deadline, room });
+                    self.lanes.submit(Job { job_id, transaction, seen, deadline, room });
                 }
             }
         }
@@ -318,10 +318,10 @@ impl Work {
     pub(super) fn on_ended(
         &mut self,
         connection: &mut Connection<impl Read + Write>,
-        ticket: Ticket,
+        job_id: JobId,
         ended: Ended,
     ) {
-        let (place, pipeline) = (Place(ticket.command), &mut connection.pipeline);
+        let (place, pipeline) = (Place(job_id.command), &mut connection.pipeline);
         match ended {
             Ended::Answered(response, seen, updated) => {
                 self.note(&mut connection.session, seen, updated);

@@ -47,7 +47,7 @@ pub use counters::{Counters, Dropped};
 pub(crate) use header::GREETED_AT;
 pub use header::{Boot, HEADER_LENGTH, Header};
 pub(crate) use header::{TAG_LENGTH, VERSION};
-pub(crate) use transfer::{Leaving, Ticket};
+pub(crate) use transfer::{Leaving, QueueNumber};
 pub use window::REPLAY_WINDOW;
 
 #[cfg(any(test, fuzzing))]
@@ -350,7 +350,7 @@ impl Wire {
     }
 
     /// The first and the last long message that is not bulky and has not arrived, if there are any.
-    pub(crate) fn in_transit(&self, to: ReplicaId) -> Option<RangeInclusive<Ticket>> {
+    pub(crate) fn in_transit(&self, to: ReplicaId) -> Option<RangeInclusive<QueueNumber>> {
         self.leaving(to)?.in_transit()
     }
 

@@ -60,7 +60,7 @@ pub(super) const SPREAD: u64 = 1_024;
 
 /// The place of a long message among those to one peer, in the order in which they were queued.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Ticket(pub(crate) u64);
+pub(crate) struct QueueNumber(pub(crate) u64);
 
 /// Long messages to one peer.
 pub(crate) struct Leaving {
@@ -71,10 +71,10 @@ pub(crate) struct Leaving {
     most_messages: usize,
     /// The greatest length of a bundle; 0 in the client protocol, which has no bundles.
     bundle: usize,
-    /// The ticket of the last queued message.
-    issued: Ticket,
-    /// Queued messages, each with its ticket unless it is bulky.
-    waiting: VecDeque<(Vec<u8>, Option<Ticket>)>,
+    /// The queue number of the last queued message.
+    issued: QueueNumber,
+    /// Queued messages, each with its queue number unless it is bulky.
+    waiting: VecDeque<(Vec<u8>, Option<QueueNumber>)>,
     /// The total length of the queued messages, in bytes.
     waiting_length: usize,
     flow: Flow,
@@ -95,9 +95,9 @@ pub(crate) struct Leaving {
 struct Departure {
     transfer: u64,
     message: Vec<u8>,
-    /// The message's ticket. A bundle has the ticket of its first message. A bulky message has
-    /// none.
-    ticket: Option<Ticket>,
+    /// The message's queue number. A bundle has the queue number of its first message. A bulky
+    /// message has none.
+    queue_number: Option<QueueNumber>,
     is_bundle: bool,
     /// Pieces in flight.
     under_way: BTreeMap<u32, Sent>,
@@ -146,7 +146,7 @@ impl Leaving {
             messages: VecDeque::new(),
             most_messages: MESSAGES_AT_MOST,
             bundle: 0,
-            issued: Ticket(0),
+            issued: QueueNumber(0),
             waiting: VecDeque::new(),
             waiting_length: 0,
             flow: Flow::new(piece_length),
@@ -196,12 +196,12 @@ impl Leaving {
     }
 
     pub(crate) fn has_bulk(&self) -> bool {
-        self.tickets().any(|ticket| ticket.is_none())
+        self.queue_numbers().any(|queue_number| queue_number.is_none())
     }
 
-    fn tickets(&self) -> impl Iterator<Item = Option<Ticket>> {
-        let waiting = self.waiting.iter().map(|(_, ticket)| *ticket);
-        self.messages.iter().map(|departure| departure.ticket).chain(waiting)
+    fn queue_numbers(&self) -> impl Iterator<Item = Option<QueueNumber>> {
+        let waiting = self.waiting.iter().map(|(_, queue_number)| *queue_number);
+        self.messages.iter().map(|departure| departure.queue_number).chain(waiting)
     }
 
     pub(crate) const fn round_trip(&self) -> Duration {
@@ -218,8 +218,8 @@ impl Leaving {
 
     /// Whether pieces of a message that is not bulky wait for their first transmission.
     pub(crate) fn has_backlog(&self) -> bool {
-        self.waiting.iter().any(|(_, ticket)| ticket.is_some())
-            || self.messages.iter().any(|of| of.ticket.is_some() && of.unsent < of.count)
+        self.waiting.iter().any(|(_, queue_number)| queue_number.is_some())
+            || self.messages.iter().any(|of| of.queue_number.is_some() && of.unsent < of.count)
     }
 
     /// The bytes that wait for their first transmission.
@@ -236,9 +236,9 @@ impl Leaving {
         round_trips >= 2 && (round_trip.is_zero() || round_trip * round_trips as u32 > BUSY_FROM)
     }
 
-    /// The ticket that the next message gets, unless it is bulky.
-    pub(crate) const fn next_ticket(&self) -> Ticket {
-        Ticket(self.issued.0 + 1)
+    /// The queue number that the next message gets, unless it is bulky.
+    pub(crate) const fn next_queue_number(&self) -> QueueNumber {
+        QueueNumber(self.issued.0 + 1)
     }
 
     /// Whether so many bytes wait for their first transmission that further ones should be held
@@ -255,10 +255,10 @@ impl Leaving {
         self.in_transit().is_some()
     }
 
-    /// The tickets from the first unacknowledged message that is not bulky to the last queued
+    /// The queue numbers from the first unacknowledged message that is not bulky to the last queued
     /// message. Earlier ones have arrived, or were given up.
-    pub(crate) fn in_transit(&self) -> Option<RangeInclusive<Ticket>> {
-        self.tickets().flatten().next().map(|first| first..=self.issued)
+    pub(crate) fn in_transit(&self) -> Option<RangeInclusive<QueueNumber>> {
+        self.queue_numbers().flatten().next().map(|first| first..=self.issued)
     }
 
     /// Whether the next queued message may be sent.
@@ -272,16 +272,16 @@ impl Leaving {
 
     fn begin(&mut self, now: Moment) {
         while self.has_turn() {
-            let Some((message, ticket)) = self.waiting.pop_front() else { return };
+            let Some((message, queue_number)) = self.waiting.pop_front() else { return };
             self.waiting_length -= message.len();
-            let bundle = ticket.and_then(|_| self.bundle_behind(&message));
+            let bundle = queue_number.and_then(|_| self.bundle_behind(&message));
             let (is_bundle, message) = (bundle.is_some(), bundle.unwrap_or(message));
             self.last += 1;
             let count = message.len().div_ceil(self.piece_length) as u32;
             self.messages.push_back(Departure {
                 transfer: self.last,
                 message,
-                ticket,
+                queue_number,
                 is_bundle,
                 under_way: BTreeMap::new(),
                 unsent: 0,
@@ -294,8 +294,9 @@ impl Leaving {
     /// `first` with the queued messages that fit into a bundle, if there are any.
     fn bundle_behind(&mut self, first: &[u8]) -> Option<Vec<u8>> {
         let (mut room, mut bundle) = (self.bundle.saturating_sub(first.len()), None);
-        while let Some((next, _)) =
-            self.waiting.pop_front_if(|(next, ticket)| ticket.is_some() && next.len() < room)
+        while let Some((next, _)) = self
+            .waiting
+            .pop_front_if(|(next, queue_number)| queue_number.is_some() && next.len() < room)
         {
             (room, self.waiting_length) = (room - next.len(), self.waiting_length - next.len());
             let bundle = bundle.get_or_insert_with(|| {

@@ -16,7 +16,7 @@ use crate::store::batch::Batch;
 use crate::store::bits::ones;
 use crate::store::rows::{COLUMNS, digest};
 use crate::store::visited::Visited;
-use crate::supervisor::{Cause, Ticket};
+use crate::supervisor::{Cause, SearchHandle};
 use crate::threads::Threads;
 
 /// The greatest length of a row.
@@ -55,7 +55,7 @@ pub struct Counts {
 pub enum Cut {
     /// The states at the greatest depth were neither judged nor expanded.
     Depth,
-    /// The ticket was stopped.
+    /// The handle was stopped.
     Stopped(Cause),
     /// The model has panicked with this message, at the end of this path or in a step from there.
     Panic(String, Vec<Row>),
@@ -84,7 +84,7 @@ pub struct Searched {
 pub fn search_graph<'a>(
     mut graphs: Vec<Box<dyn Graph + 'a>>,
     (first, mut open): (&[u32], u32),
-    (depth, ticket): (usize, &Ticket),
+    (depth, handle): (usize, &SearchHandle),
     progress: &dyn Fn(Counts),
 ) -> Searched {
     assert!(first.len() <= MOST_COLUMNS, "a row has {MOST_COLUMNS} numbers at most");
@@ -101,7 +101,7 @@ pub fn search_graph<'a>(
     let further = graphs[0].further_states();
     let mut enough = further;
     let workers = graphs.into_iter().map(|it| Worker::new(it, first.len())).collect();
-    let mut round = Round { workers, threads, ticket, batch };
+    let mut round = Round { workers, threads, handle, batch };
     let mut level = 0..1;
     while (open != 0 || level.start < enough) && searched.cut.is_none() && !level.is_empty() {
         if searched.counts.depth >= depth {
@@ -112,12 +112,12 @@ pub fn search_graph<'a>(
         // on the size of a round.
         let judged = judged_at(searched.counts.depth + 1, open);
         for start in level.clone().step_by(round.size()) {
-            if ticket.has_to_spill() {
-                ticket.stop(Cause::Memory);
+            if handle.has_to_spill() {
+                handle.stop(Cause::Memory);
             }
             match round.run(&mut visited, start, level.end.min(start + round.size()), judged) {
                 Some(all) => all.into_iter().for_each(|it| searched.note(it, &visited, &mut open)),
-                None => searched.cut = ticket.cause().map(Cut::Stopped),
+                None => searched.cut = handle.cause().map(Cut::Stopped),
             }
             progress(searched.counts);
             if searched.cut.is_some() {

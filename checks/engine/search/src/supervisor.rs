@@ -86,7 +86,7 @@ impl From<Duration> for Patience {
 /// The handle through which one search reports its progress to the [`Supervisor`], and learns that
 /// it has to stop.
 #[derive(Debug)]
-pub struct Ticket {
+pub struct SearchHandle {
     started: Instant,
     patience: Patience,
     /// Whether a search of the same supervisor has found a violation.
@@ -111,9 +111,9 @@ pub struct Ticket {
     spilled: AtomicBool,
 }
 
-type Work = dyn FnMut(usize, &Ticket) + Send;
+type Work = dyn FnMut(usize, &SearchHandle) + Send;
 
-/// See [`Ticket::between_levels`].
+/// See [`SearchHandle::between_levels`].
 struct BetweenLevels(Box<Work>);
 
 impl fmt::Debug for BetweenLevels {
@@ -122,7 +122,7 @@ impl fmt::Debug for BetweenLevels {
     }
 }
 
-impl Ticket {
+impl SearchHandle {
     /// Asks the search to end. Only the first cause counts, and the first error of the disk.
     pub fn stop(&self, cause: Cause) {
         if let Err(Cause::Disk(said)) = self.cause.set(cause) {
@@ -305,7 +305,7 @@ pub struct Supervisor {
 #[derive(Debug, Default)]
 struct Watched {
     memory: u64,
-    tickets: Mutex<Vec<Weak<Ticket>>>,
+    handles: Mutex<Vec<Weak<SearchHandle>>>,
     over: OnceLock<Cause>,
     violated: Arc<AtomicBool>,
 }
@@ -340,8 +340,8 @@ impl Supervisor {
 
     /// Supervises one more search, with the time limit `patience`.
     #[must_use]
-    pub fn watch(&self, patience: impl Into<Patience>) -> Arc<Ticket> {
-        let ticket = Arc::new(Ticket {
+    pub fn watch(&self, patience: impl Into<Patience>) -> Arc<SearchHandle> {
+        let handle = Arc::new(SearchHandle {
             started: Instant::now(),
             patience: patience.into(),
             violated: Arc::clone(&self.watched.violated),
@@ -359,9 +359,9 @@ impl Supervisor {
             spills: AtomicBool::new(false),
             spilled: AtomicBool::new(false),
         });
-        self.watched.lock().push(Arc::downgrade(&ticket));
+        self.watched.lock().push(Arc::downgrade(&handle));
         self.watched.look();
-        ticket
+        handle
     }
 
     /// Ends all searches, also future ones.
@@ -378,45 +378,46 @@ impl Supervisor {
 }
 
 impl Watched {
-    fn lock(&self) -> std::sync::MutexGuard<'_, Vec<Weak<Ticket>>> {
-        self.tickets.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> std::sync::MutexGuard<'_, Vec<Weak<SearchHandle>>> {
+        self.handles.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn look(&self) {
         if interrupt::is_raised() {
             let _ = self.over.set(Cause::Interrupted);
         }
-        let tickets: Vec<_> = {
-            let mut tickets = self.lock();
-            tickets.retain(|ticket| ticket.strong_count() > 0);
-            tickets.iter().filter_map(Weak::upgrade).collect()
+        let handles: Vec<_> = {
+            let mut handles = self.lock();
+            handles.retain(|handle| handle.strong_count() > 0);
+            handles.iter().filter_map(Weak::upgrade).collect()
         };
-        for ticket in &tickets {
-            if let Some(cause) = self.over.get().cloned().or_else(|| ticket.is_out_of_time()) {
-                ticket.stop(cause);
+        for handle in &handles {
+            if let Some(cause) = self.over.get().cloned().or_else(|| handle.is_out_of_time()) {
+                handle.stop(cause);
             }
         }
-        self.look_at_memory(&tickets);
+        self.look_at_memory(&handles);
     }
 
     /// If memory is short, moves the states of the largest search to disk. If they are there
     /// already, ends that search. Waits until its memory is released before it acts again.
-    fn look_at_memory(&self, tickets: &[Arc<Ticket>]) {
+    fn look_at_memory(&self, handles: &[Arc<SearchHandle>]) {
         let resident = resident();
         let is = |flag: &AtomicBool| flag.load(Ordering::Relaxed);
-        let running = || tickets.iter().filter(|ticket| !ticket.is_stopped());
-        let size = |ticket: &&Arc<Ticket>| ticket.states();
-        let is_spilling = |ticket: &Arc<Ticket>| is(&ticket.spills) && !is(&ticket.spilled);
+        let running = || handles.iter().filter(|handle| !handle.is_stopped());
+        let size = |handle: &&Arc<SearchHandle>| handle.states();
+        let is_spilling = |handle: &Arc<SearchHandle>| is(&handle.spills) && !is(&handle.spilled);
         if resident > self.memory / 4 * 3
-            && !tickets.iter().any(is_spilling)
-            && let Some(largest) = running().filter(|ticket| !is(&ticket.spilled)).max_by_key(size)
+            && !handles.iter().any(is_spilling)
+            && let Some(largest) = running().filter(|handle| !is(&handle.spilled)).max_by_key(size)
         {
             largest.spills.store(true, Ordering::Relaxed);
         }
-        let is_leaving =
-            |ticket: &Arc<Ticket>| matches!(ticket.cause(), Some(Cause::Memory | Cause::Parts));
+        let is_leaving = |handle: &Arc<SearchHandle>| {
+            matches!(handle.cause(), Some(Cause::Memory | Cause::Parts))
+        };
         if resident > self.memory
-            && !tickets.iter().any(is_leaving)
+            && !handles.iter().any(is_leaving)
             && let Some(largest) = running().max_by_key(size)
         {
             largest.stop(if is(&largest.spilled) { Cause::Parts } else { Cause::Memory });

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use crate::error::Failure;
 use crate::found::Found;
 use crate::space::{NewSpace, Space};
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 use crate::team::{Share, Team};
 
 /// Explores all reachable states of a model together with the other peers of `team`. Liveness is
 /// not checked. Results are in the numbers of `space`, a model like the others. Also returns this
-/// process's share. `None` if the search did not begin: the ticket has the cause.
+/// process's share. `None` if the search did not begin: the handle has the cause.
 ///
 /// # Errors
 /// If the processes do not match, or this build does not support it.
@@ -20,13 +20,13 @@ pub fn search_together(
     new: &NewSpace<'_>,
     space: &dyn Space,
     team: &Team<'_>,
-    ticket: &Arc<Ticket>,
+    handle: &Arc<SearchHandle>,
 ) -> Result<(Option<Found>, Share), Failure> {
     use crate::team::{Group, JoinError};
 
-    match Group::gather(team, ticket) {
+    match Group::gather(team, handle) {
         Ok(group) => {
-            let (found, share) = crate::scale_out::search(new, space, group, ticket);
+            let (found, share) = crate::scale_out::search(new, space, group, handle);
             Ok((Some(found), share))
         }
         Err(JoinError::Failure(failure)) => Err(failure),
@@ -43,7 +43,7 @@ pub fn search_together(
     _: &NewSpace<'_>,
     _: &dyn Space,
     _: &Team<'_>,
-    _: &Arc<Ticket>,
+    _: &Arc<SearchHandle>,
 ) -> Result<(Option<Found>, Share), Failure> {
     let said = "this build explores in one process only: build it with `--features scale-out`";
     Err(Failure::Usage(said.to_owned()))

@@ -13,7 +13,7 @@ use holdfast_cluster::{
 use holdfast_search::error::Failure;
 use holdfast_search::found::{Found, Sought};
 use holdfast_search::silence::{caught, locating_panics, silently};
-use holdfast_search::supervisor::Ticket;
+use holdfast_search::supervisor::SearchHandle;
 use holdfast_search::team::{Share, Team};
 use holdfast_search::{search, search_merging, search_together};
 
@@ -38,7 +38,7 @@ const MOST_REMEMBERED: usize = 100_000;
 ///
 /// Methods identify a property by its index in the cluster. A *path* is a list of indices: 0 for
 /// the initial state, and then the position of each step among the enabled actions. A *witness* is
-/// an example that a desired state is reachable. The [`Ticket`] stops a search at its time or
+/// an example that a desired state is reachable. The [`SearchHandle`] stops a search at its time or
 /// memory limit.
 #[derive(Clone, Debug)]
 pub struct AnyCluster(pub Cluster);
@@ -111,9 +111,9 @@ impl AnyCluster {
         sought: &Sought,
         reductions: Reductions,
         options: SearchOptions<'_>,
-        ticket: &Arc<Ticket>,
+        handle: &Arc<SearchHandle>,
     ) -> Exploration {
-        let watching = Arc::clone(ticket);
+        let watching = Arc::clone(handle);
         let mut cluster = self.0.memoised(Room::until(move || watching.is_half_of_memory_used()));
         if reductions == Reductions::None {
             cluster.environment.symmetry = Symmetry::NONE;
@@ -123,45 +123,45 @@ impl AnyCluster {
                 Reductions::Merging(when) => parts.mergeable().zip(Some(when)),
                 Reductions::None | Reductions::Symmetry | Reductions::SymmetryAndLosses => None,
             };
-            search_merging((parts, merging), sought, options.threads, ticket)
+            search_merging((parts, merging), sought, options.threads, handle)
         };
         // A checkpoint belongs to one search, which therefore cannot start again.
-        let is_reduced = reductions.omit_losses() && ticket.checkpointing().is_none();
+        let is_reduced = reductions.omit_losses() && handle.checkpointing().is_none();
         let mut parts = if is_reduced { Parts::reduced(&cluster) } else { Parts::new(&cluster) };
         let (mut found, mut is_merged) = search(&parts);
         if parts.has_missed_losses() {
-            (found, is_merged, parts) = search_again(found, parts, search, ticket);
+            (found, is_merged, parts) = search_again(found, parts, search, handle);
         }
-        let mut found = Exploration { is_merged, ..Exploration::of(&parts, found, ticket) };
+        let mut found = Exploration { is_merged, ..Exploration::of(&parts, found, handle) };
         options.traffic.inspect(|traffic| record(&parts, traffic));
-        parts.audit_dropped(&mut found, ticket);
+        parts.audit_dropped(&mut found, handle);
         found
     }
 
-    /// Explores until the goal `sought` is met, no state is left, or the ticket is stopped.
+    /// Explores until the goal `sought` is met, no state is left, or the handle is stopped.
     #[must_use]
     pub fn explore(
         &self,
         sought: &Sought,
         options: SearchOptions<'_>,
-        ticket: &Arc<Ticket>,
+        handle: &Arc<SearchHandle>,
     ) -> Exploration {
         if self.protocol.is_black_box() {
-            return audited::explored(self, options, ticket, |it| self.search(sought, it, ticket));
+            return audited::explored(self, options, handle, |it| self.search(sought, it, handle));
         }
-        self.search(sought, options, ticket)
+        self.search(sought, options, handle)
     }
 
     fn search(
         &self,
         sought: &Sought,
         options: SearchOptions<'_>,
-        ticket: &Arc<Ticket>,
+        handle: &Arc<SearchHandle>,
     ) -> Exploration {
         let (cluster, threads) = (&self.0, options.threads);
-        explore(cluster, ticket, || match options.engine {
+        explore(cluster, handle, || match options.engine {
             Engine::Holdfast(reductions) => {
-                self.search_reduced(sought, reductions, options, ticket)
+                self.search_reduced(sought, reductions, options, handle)
             }
             Engine::After(path) => {
                 let mut whole = cluster.clone();
@@ -169,16 +169,16 @@ impl AnyCluster {
                 let mut parts = Parts::new(&whole);
                 parts.start =
                     follow(cluster, path).expect("the cluster has the path to start from");
-                Exploration::of(&parts, search(&parts, sought, threads, ticket), ticket)
+                Exploration::of(&parts, search(&parts, sought, threads, handle), handle)
             }
             Engine::Stateright => {
-                let mut found = search_breadth_first(cluster, sought, threads, ticket);
+                let mut found = search_breadth_first(cluster, sought, threads, handle);
                 if threads > 1 {
-                    shorten(cluster, &mut found, ticket);
+                    shorten(cluster, &mut found, handle);
                 }
                 found
             }
-            Engine::StaterightDepthFirst => visit_depth_first(cluster, ticket),
+            Engine::StaterightDepthFirst => visit_depth_first(cluster, handle),
         })
     }
 
@@ -191,7 +191,7 @@ impl AnyCluster {
     pub fn explore_together(
         &self,
         team: &Team<'_>,
-        ticket: &Arc<Ticket>,
+        handle: &Arc<SearchHandle>,
     ) -> Result<(Exploration, Share), Failure> {
         if self.protocol.is_black_box() {
             let said = "a black box is audited in one process only: leave out --hosts";
@@ -205,18 +205,18 @@ impl AnyCluster {
             )));
         }
         let mut together = Ok(Share::default());
-        let exploration = explore(&self.0, ticket, || {
+        let exploration = explore(&self.0, handle, || {
             let parts = Parts::new(&self.0);
-            let searched = search_together(&|| Box::new(Parts::new(&self.0)), &parts, team, ticket);
+            let searched = search_together(&|| Box::new(Parts::new(&self.0)), &parts, team, handle);
             let (found, share) = match searched {
                 Ok((found, share)) => (found, Ok(share)),
                 Err(failure) => (None, Err(failure)),
             };
             together = share;
             match found {
-                Some(found) => Exploration::of(&parts, found, ticket),
+                Some(found) => Exploration::of(&parts, found, handle),
                 None => Exploration {
-                    end: End::of(&self.0, None, false, ticket),
+                    end: End::of(&self.0, None, false, handle),
                     ..Exploration::partial(vec![None; self.0.properties.len()])
                 },
             }
@@ -229,32 +229,32 @@ impl AnyCluster {
     #[must_use]
     pub fn walking(&self, most_remembered: usize) -> Walking<'_> {
         let mut walks = Walks::new(self.0.clone(), most_remembered, Parts::new);
-        Box::new(move |seeds, longest, sought, ticket| {
-            audited::walked(self, walks.take(seeds, longest, sought, ticket))
+        Box::new(move |seeds, longest, sought, handle| {
+            audited::walked(self, walks.take(seeds, longest, sought, handle))
         })
     }
 
     /// Takes a random walk of up to `longest` steps for each seed, until each of the properties
-    /// `sought` was violated, or the ticket is stopped.
+    /// `sought` was violated, or the handle is stopped.
     #[must_use]
     pub fn walk(
         &self,
         seeds: Range<u64>,
         longest: usize,
         sought: &[usize],
-        ticket: &Arc<Ticket>,
+        handle: &Arc<SearchHandle>,
     ) -> Walked {
-        self.walking(MOST_REMEMBERED)(seeds, longest, sought, ticket)
+        self.walking(MOST_REMEMBERED)(seeds, longest, sought, handle)
     }
 
     /// Tries approximately `steps` steps in seeded random runs, each of which continues from a
     /// state with new behaviour. Stops at the first panic or violation.
     #[must_use]
-    pub fn walk_guided(&self, steps: u64, ticket: &Arc<Ticket>) -> Walked {
+    pub fn walk_guided(&self, steps: u64, handle: &Arc<SearchHandle>) -> Walked {
         if self.protocol.is_black_box() {
             return Walked::default();
         }
-        silently(|| corpus::explore(&self.0, steps, ticket))
+        silently(|| corpus::explore(&self.0, steps, handle))
     }
 
     /// The length of the row of ids that encodes one state.
@@ -403,15 +403,15 @@ fn search_again(
     first: Found,
     reduced: Parts,
     search: impl Fn(&Parts) -> (Found, bool),
-    ticket: &Ticket,
+    handle: &SearchHandle,
 ) -> (Found, bool, Parts) {
-    if !ticket.is_stopped() {
+    if !handle.is_stopped() {
         let parts = Parts::new(&reduced.judged);
         let (second, is_merged) = search(&parts);
         let mut routes = first.routes.iter().zip(&second.routes);
         let has_found_all = routes.all(|(first, second)| first.is_none() || second.is_some())
             && (first.panic.is_none() || second.panic.is_some());
-        if !ticket.is_stopped() || has_found_all {
+        if !handle.is_stopped() || has_found_all {
             return (second, is_merged, parts);
         }
     }
@@ -426,7 +426,7 @@ fn unless_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {
 /// search ended. So is a failed preparation, after which the search has explored something else.
 fn explore(
     cluster: &Cluster,
-    ticket: &Arc<Ticket>,
+    handle: &Arc<SearchHandle>,
     search: impl FnOnce() -> Exploration,
 ) -> Exploration {
     let search = || {
@@ -441,7 +441,7 @@ fn explore(
         explored
     };
     let failed =
-        |message| Exploration { states: ticket.states(), ..Exploration::failed(cluster, message) };
+        |message| Exploration { states: handle.states(), ..Exploration::failed(cluster, message) };
     let explored = caught(search).unwrap_or_else(failed);
-    Exploration { time: ticket.elapsed(), ..explored }
+    Exploration { time: handle.elapsed(), ..explored }
 }

@@ -11,7 +11,7 @@ use std::mem::{Discriminant, discriminant};
 
 use holdfast_cluster::{Body, Kind};
 use holdfast_contract::vocabulary::Operation;
-use holdfast_search::supervisor::Ticket;
+use holdfast_search::supervisor::SearchHandle;
 use holdfast_search::walk::Random;
 use rustc_hash::FxHashSet;
 
@@ -45,10 +45,10 @@ fn choices(cluster: &Cluster, state: &State) -> BTreeMap<Kind, Vec<Action>> {
 }
 
 /// Tries approximately `steps` steps, and stops at the first panic or safety violation.
-pub(crate) fn explore(cluster: &Cluster, steps: u64, ticket: &Ticket) -> Walked {
+pub(crate) fn explore(cluster: &Cluster, steps: u64, handle: &SearchHandle) -> Walked {
     let (mut walked, mut random, mut seen) = (Walked::default(), Random(0), FxHashSet::default());
     let mut corpus = vec![(cluster.initial_state(), Vec::<Action>::new())];
-    for seed in (0..steps / STRIDE as u64).take_while(|_| !ticket.is_stopped()) {
+    for seed in (0..steps / STRIDE as u64).take_while(|_| !handle.is_stopped()) {
         // Later states are deeper, and are drawn more often.
         let (mut state, mut path) =
             corpus[random.below(corpus.len()).max(random.below(corpus.len()))].clone();

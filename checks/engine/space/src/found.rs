@@ -7,7 +7,7 @@ use holdfast_cluster::{Kind, Narrate, growth};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::found::{Found, Then};
 use holdfast_search::storage::Kept;
-use holdfast_search::supervisor::{Cause, Ticket};
+use holdfast_search::supervisor::{Cause, SearchHandle};
 use holdfast_search::{Representatives, Symmetry};
 
 use crate::model::Cluster;
@@ -80,7 +80,7 @@ impl Exploration {
 
     /// Translates the findings of the search from rows of numbers to traces. The caller measures
     /// the time.
-    pub(crate) fn of(parts: &Parts, found: Found, ticket: &Ticket) -> Self {
+    pub(crate) fn of(parts: &Parts, found: Found, handle: &SearchHandle) -> Self {
         let Found { routes, panic, latest, .. } = found;
         let has_path = panic.is_some() || !latest.is_empty() || routes.iter().any(Option::is_some);
         let symmetry =
@@ -90,9 +90,9 @@ impl Exploration {
         let cluster = &parts.judged;
         let states =
             |id: ReplicaId| (cluster.protocol.title(id), parts.tables.replica_states(id.0.into()));
-        ticket.report_replica_states(cluster.replicas().map(states).collect());
+        handle.report_replica_states(cluster.replicas().map(states).collect());
         // This comes first, because the time limit may pass while the traces are built.
-        let end = End::of(cluster, panic.map(|panic| ways.panic(&panic)), found.exhausted, ticket);
+        let end = End::of(cluster, panic.map(|panic| ways.panic(&panic)), found.exhausted, handle);
         let traces = routes.iter().enumerate().map(|(property, route)| {
             let route = route.as_ref()?;
             Some(describe_path(cluster, &ways.route(route), route.then, Some(property)))
@@ -147,7 +147,7 @@ impl End {
         cluster: &Cluster,
         panic: Option<Path>,
         exhausted: bool,
-        ticket: &Ticket,
+        handle: &SearchHandle,
     ) -> Self {
         match panic {
             Some(path) => {
@@ -159,7 +159,7 @@ impl End {
                 }
             }
             None if exhausted => Self::Exhausted,
-            None => ticket.cause().map_or(Self::Satisfied, Self::Truncated),
+            None => handle.cause().map_or(Self::Satisfied, Self::Truncated),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The guided search, which looks for a violation in a cluster that is too large to exhaust.
 
 use holdfast_search::silence::caught;
-use holdfast_search::supervisor::Ticket;
+use holdfast_search::supervisor::SearchHandle;
 use holdfast_search::walk::Guide;
 pub use holdfast_search::walk::Strategy;
 
@@ -36,10 +36,10 @@ impl Guided {
     ///
     /// # Panics
     /// If a property panics.
-    pub fn advance(&mut self, steps: u64, sought: &[usize], ticket: &Ticket) -> Walked {
+    pub fn advance(&mut self, steps: u64, sought: &[usize], handle: &SearchHandle) -> Walked {
         let (mut walked, bits) = (Walked::default(), self.walks.on_the_way(sought));
         let mut open: Vec<_> = sought.iter().copied().filter(|it| bits >> it & 1 == 1).collect();
-        while bits != 0 && walked.steps < steps && !ticket.is_stopped() {
+        while bits != 0 && walked.steps < steps && !handle.is_stopped() {
             let (taken, found) = caught(|| self.guide.turn(self.walks.walker(), bits))
                 .unwrap_or_else(|why| panic!("a property panics: {why}"));
             walked.steps += taken as u64;

@@ -14,7 +14,7 @@ use holdfast_cluster::dropped::{Dropping, Entered};
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Address, Shared};
 use holdfast_search::found::Then;
-use holdfast_search::supervisor::Ticket;
+use holdfast_search::supervisor::SearchHandle;
 use holdfast_search::{Interner, Space};
 use rustc_hash::FxHashSet;
 
@@ -56,7 +56,7 @@ impl Parts {
 
     /// Adds a violation of `obsolete-messages-are-ignored` to a complete search, if a dropped
     /// message matters later.
-    pub(crate) fn audit_dropped(&self, found: &mut Exploration, ticket: &Ticket) {
+    pub(crate) fn audit_dropped(&self, found: &mut Exploration, handle: &SearchHandle) {
         let (cluster, name) = (&self.judged, Property::OBSOLETE_MESSAGES_ARE_IGNORED.name);
         let Some(property) = cluster.properties.iter().position(|it| it.name == name) else {
             return;
@@ -72,13 +72,13 @@ impl Parts {
         if suspects.is_empty() {
             return;
         }
-        match self.run_that_misses(&suspects, &dropping, ticket) {
+        match self.run_that_misses(&suspects, &dropping, handle) {
             Some(actions) => {
                 let path = path_of(cluster, actions).expect("the cluster has taken these steps");
                 found.traces[property] =
                     Some(describe_path(cluster, &path, Then::Found, Some(property)));
             }
-            None => found.end = ticket.cause().map_or(End::Exhausted, End::Truncated),
+            None => found.end = handle.cause().map_or(End::Exhausted, End::Truncated),
         }
     }
 
@@ -144,7 +144,7 @@ impl Parts {
         &self,
         suspects: &Messages,
         dropping: &Dropping<'_, Erased>,
-        ticket: &Ticket,
+        handle: &SearchHandle,
     ) -> Option<Vec<Action>> {
         let among = |all: &[Shared<Envelope>]| -> Messages {
             all.iter().filter(|it| suspects.contains(*it)).cloned().collect()
@@ -153,8 +153,8 @@ impl Parts {
         let visited = Interner::new();
         visited.intern((self.initial(), among(&dropping.at_start())));
         let (mut parents, mut at) = (vec![None::<(usize, Action)>], 0);
-        while at < parents.len() && !ticket.is_stopped() {
-            ticket.visit(1);
+        while at < parents.len() && !handle.is_stopped() {
+            handle.visit(1);
             let (row, earlier) = visited.get(at as u32);
             let (before, mut earlier) = (self.join(row), earlier.clone());
             let (loops, steps): (Vec<_>, Vec<_>) =

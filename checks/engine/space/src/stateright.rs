@@ -21,7 +21,7 @@ use std::sync::{Arc, OnceLock};
 use holdfast_cluster::interned;
 use holdfast_search::found::{Sought, Then};
 use holdfast_search::silence::message;
-use holdfast_search::supervisor::Ticket;
+use holdfast_search::supervisor::SearchHandle;
 use stateright::{Checker, Expectation, Model};
 
 use crate::action::next_state;
@@ -35,9 +35,9 @@ pub(crate) fn search_breadth_first(
     cluster: &Cluster,
     sought: &Sought,
     threads: usize,
-    ticket: &Arc<Ticket>,
+    handle: &Arc<SearchHandle>,
 ) -> Exploration {
-    let model = Watched::new(cluster, sought, ticket);
+    let model = Watched::new(cluster, sought, handle);
     let checker = model.checker().threads(threads).spawn_bfs().join();
     let model = checker.model();
     // Paths are indices of actions, and a stopped search would offer none.
@@ -62,35 +62,35 @@ pub(crate) fn search_breadth_first(
 
 /// Replaces the traces that several threads found by the shortest ones, which need a search with
 /// one thread.
-pub(crate) fn shorten(cluster: &Cluster, found: &mut Exploration, ticket: &Arc<Ticket>) {
+pub(crate) fn shorten(cluster: &Cluster, found: &mut Exploration, handle: &Arc<SearchHandle>) {
     let has_panicked = matches!(found.end, End::Panicked { .. });
     let are_found = found.traces.iter().map(Option::is_some).chain([has_panicked]);
     let wanted = are_found.enumerate().filter_map(|(index, is_found)| is_found.then_some(index));
-    let nearest = search_breadth_first(cluster, &Sought::Nearest(wanted.collect()), 1, ticket);
+    let nearest = search_breadth_first(cluster, &Sought::Nearest(wanted.collect()), 1, handle);
     for (trace, shorter) in found.traces.iter_mut().zip(nearest.traces) {
         *trace = shorter.or(trace.take());
     }
     if let End::Panicked { .. } = nearest.end {
         found.end = nearest.end;
-    } else if !has_panicked && let Some(cause) = ticket.cause() {
+    } else if !has_panicked && let Some(cause) = handle.cause() {
         // Only a stopped search misses a trace, and then no trace is known to be the shortest.
         found.end = End::Truncated(cause);
     }
 }
 
 /// Explores all states depth first on one thread, without paths.
-pub(crate) fn visit_depth_first(cluster: &Cluster, ticket: &Arc<Ticket>) -> Exploration {
-    let model = Watched::new(cluster, &Sought::Everything, ticket);
+pub(crate) fn visit_depth_first(cluster: &Cluster, handle: &Arc<SearchHandle>) -> Exploration {
+    let model = Watched::new(cluster, &Sought::Everything, handle);
     counted(&model.checker().threads(1).spawn_dfs().join(), None)
 }
 
 /// The result of a search that has ended, without the traces of properties.
 fn counted(checker: &impl Checker<Watched>, panic: Option<Path>) -> Exploration {
-    let Watched { cluster, ticket, cut, .. } = checker.model();
+    let Watched { cluster, handle, cut, .. } = checker.model();
     Exploration {
         states: checker.unique_state_count(),
         generated: Some(checker.state_count()),
-        end: End::of(cluster, panic, !cut.load(Ordering::Relaxed), ticket),
+        end: End::of(cluster, panic, !cut.load(Ordering::Relaxed), handle),
         ..Exploration::partial(vec![None; cluster.properties.len()])
     }
 }
@@ -99,7 +99,7 @@ fn counted(checker: &impl Checker<Watched>, panic: Option<Path>) -> Exploration 
 struct Watched {
     cluster: Cluster,
     sought: Sought,
-    ticket: Arc<Ticket>,
+    handle: Arc<SearchHandle>,
     /// For each property, whether its violation or witness was found; the last entry is for panics.
     found: Vec<AtomicBool>,
     /// The first property that panicked, with its message.
@@ -111,12 +111,12 @@ struct Watched {
 }
 
 impl Watched {
-    fn new(cluster: &Cluster, sought: &Sought, ticket: &Arc<Ticket>) -> Self {
+    fn new(cluster: &Cluster, sought: &Sought, handle: &Arc<SearchHandle>) -> Self {
         Self {
             found: (0..=cluster.properties.len()).map(|_| AtomicBool::new(false)).collect(),
             cluster: cluster.clone(),
             sought: sought.clone(),
-            ticket: Arc::clone(ticket),
+            handle: Arc::clone(handle),
             misjudged: OnceLock::new(),
             cut: AtomicBool::new(false),
             retracing: AtomicBool::new(false),
@@ -132,7 +132,7 @@ impl Watched {
             Sought::Nearest(wanted) => wanted.iter().all(|index| self.is_found(*index)),
             Sought::Any(wanted) => wanted.iter().any(|index| self.is_found(*index)),
         };
-        satisfied || self.ticket.is_stopped()
+        satisfied || self.handle.is_stopped()
     }
 
     fn is_found(&self, index: usize) -> bool {
@@ -142,7 +142,7 @@ impl Watched {
     /// The condition of a property: false once, at the first state that violates or reaches it.
     fn nothing_new(&self, index: usize, state: &State) -> bool {
         // After a panic there is no state to check.
-        if state.panicked.is_some() || self.is_found(index) || self.ticket.is_stopped() {
+        if state.panicked.is_some() || self.is_found(index) || self.handle.is_stopped() {
             return true;
         }
         let property = &self.cluster.properties[index];
@@ -154,7 +154,7 @@ impl Watched {
             Ok(is_true) if is_true != is_witness => true,
             Ok(_) => {
                 if !is_witness {
-                    self.ticket.found_violation();
+                    self.handle.found_violation();
                 }
                 self.found[index].swap(true, Ordering::Relaxed)
             }
@@ -185,7 +185,7 @@ impl Model for Watched {
             self.cut.store(true, Ordering::Relaxed);
             return;
         }
-        self.ticket.visit(1);
+        self.handle.visit(1);
         self.cluster.actions(state, actions);
     }
 

@@ -11,7 +11,7 @@ use std::sync::atomic::Ordering;
 
 use holdfast_cluster::{Judge, Kind};
 use holdfast_search::silence::caught;
-use holdfast_search::supervisor::Ticket;
+use holdfast_search::supervisor::SearchHandle;
 pub use holdfast_search::walk::Random;
 use holdfast_search::walk::{Properties, Walk, Walker};
 
@@ -38,7 +38,7 @@ pub struct Walked {
 /// A function that takes one walk of limited length for each seed, and reports each violated
 /// property once. It caches results between calls, so later walks are faster.
 pub type Walking<'a> =
-    Box<dyn FnMut(Range<u64>, usize, &[usize], &Arc<Ticket>) -> Walked + Send + 'a>;
+    Box<dyn FnMut(Range<u64>, usize, &[usize], &Arc<SearchHandle>) -> Walked + Send + 'a>;
 
 /// The walks of one cluster.
 pub(crate) struct Walks {
@@ -57,11 +57,11 @@ impl Walks {
         seeds: Range<u64>,
         longest: usize,
         sought: &[usize],
-        ticket: &Ticket,
+        handle: &SearchHandle,
     ) -> Walked {
         let (mut open, mut walked) = (sought.to_vec(), Walked::default());
         for seed in seeds {
-            if open.is_empty() || walked.panicked.is_some() || ticket.is_stopped() {
+            if open.is_empty() || walked.panicked.is_some() || handle.is_stopped() {
                 break;
             }
             // A panic in a handler ends a trace. Any other panic is raised again, with the seed.

@@ -157,7 +157,7 @@ impl Searches {
     /// Explores `workload`, and returns its number of states if the search completes. On success,
     /// the caller must audit the digest.
     fn exhaust<P: Checked>(&mut self, workload: &Workload) -> Result<Option<usize>, String> {
-        let (entry, ticket) = (workload.entry::<P>(), self.supervisor.watch(Duration::MAX));
+        let (entry, handle) = (workload.entry::<P>(), self.supervisor.watch(Duration::MAX));
         let cluster = &entry.cluster;
         if entry.problem().is_some() {
             // Any other problem says that the search would have no end.
@@ -165,11 +165,11 @@ impl Searches {
                 .problem_at_start()
                 .map_or(Ok(None), |it| Err(format!("{workload}: {it}")));
         }
-        ticket.limit_states(self.each);
+        handle.limit_states(self.each);
         let found = cluster.explore(
             &Sought::Any((0..entry.claims.len()).collect()),
             SearchOptions::default(),
-            &ticket,
+            &handle,
         );
         self.left = self.left.saturating_sub(found.states + SETUP);
         let shortest =

@@ -82,10 +82,10 @@ pub(crate) fn explored(clients: u8, claim: (Property<Actors<Setup>>, Verdict)) -
     };
     let entry = AnyScenario::of(definition::<Actors<Setup>>(), "", &scenario.erased());
     let supervisor = Supervisor::new(8 << 30);
-    let ticket = supervisor.watch(Duration::from_mins(10));
+    let handle = supervisor.watch(Duration::from_mins(10));
     entry.judgement(entry.cluster.explore(
         &Sought::Everything,
         SearchOptions::with(Reductions::USUAL),
-        &ticket,
+        &handle,
     ))
 }

@@ -85,14 +85,14 @@ fn refutation(
     let sought = judged.filter(|(_, it)| proved.contains(&it.name) && can_violate(world, it));
     let sought: Vec<_> = sought.map(|(index, _)| index).collect();
     sought.first()?;
-    let ticket = supervisor.watch(Duration::MAX);
+    let handle = supervisor.watch(Duration::MAX);
     let is_slow = world.statements().any(|it| Invariant::named(it.name).is_some());
-    ticket.limit_states(if is_slow { states.min(SLOW_STATES) } else { states });
+    handle.limit_states(if is_slow { states.min(SLOW_STATES) } else { states });
     // With many replicas, the renamings would cost more than a search of this size.
     let found = world.cluster.explore(
         &Sought::Any(sought.clone()),
         SearchOptions::with(Reductions::None),
-        &ticket,
+        &handle,
     );
     let is_violated = sought.iter().any(|index| found.traces[*index].is_some());
     (is_violated || matches!(found.end, End::Panicked { .. })).then_some(found)

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::alike::Alike;
 use super::search::Search;
-use crate::explore::{Cause, End, Exploration, Ticket};
+use crate::explore::{Cause, End, Exploration, SearchHandle};
 
 /// Paused searches with the indices of their worlds, the oldest first.
 pub(super) type Paused = Vec<(usize, Search)>;
@@ -22,7 +22,7 @@ pub(super) struct Race<'a> {
 #[derive(Default)]
 struct State {
     waiting: VecDeque<usize>,
-    running: Vec<(usize, Arc<Ticket>)>,
+    running: Vec<(usize, Arc<SearchHandle>)>,
     ended: Vec<(usize, Exploration)>,
     paused: Paused,
 }
@@ -70,7 +70,7 @@ impl<'a> Race<'a> {
         };
         let world = std::iter::from_fn(|| waiting.pop_front()).find(|world| !is_decided(*world))?;
         let search = search(world);
-        running.push((world, Arc::clone(&search.ticket)));
+        running.push((world, Arc::clone(&search.handle)));
         Some((world, search))
     }
 
@@ -79,7 +79,7 @@ impl<'a> Race<'a> {
         if is_whole(&exploration) && self.alike.counts(world, &exploration) {
             let running = state.running.iter();
             let decided = running.filter(|(other, _)| self.alike.deciding[*other].contains(&world));
-            decided.for_each(|(_, ticket)| ticket.stop(Cause::Time));
+            decided.for_each(|(_, handle)| handle.stop(Cause::Time));
         }
         state.ended.push((world, exploration));
     }

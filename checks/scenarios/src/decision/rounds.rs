@@ -8,7 +8,7 @@ use super::Decision;
 use super::alike::can_violate;
 use super::race::{Paused, Race};
 use super::search::Search;
-use crate::explore::{Exploration, Resources, Supervisor, Ticket, interrupt};
+use crate::explore::{Exploration, Resources, SearchHandle, Supervisor, interrupt};
 use crate::verdict::Judgement;
 
 /// How many worlds are explored before their violations are compared.
@@ -89,7 +89,7 @@ impl Decision {
     fn explore(
         &mut self,
         some: &[usize],
-        (time, watch): (Duration, &(impl Fn() -> Arc<Ticket> + Sync)),
+        (time, watch): (Duration, &(impl Fn() -> Arc<SearchHandle> + Sync)),
         resources: &Resources,
         paused: &mut Paused,
     ) {
@@ -115,7 +115,7 @@ impl Decision {
     fn keep_useful(&mut self, paused: &mut Paused) {
         let is_useless = |(index, search): &(usize, Search)| {
             self.alike.is_part[*index]
-                || search.ticket.is_stopped()
+                || search.handle.is_stopped()
                 || search.sought != self.open_in(*index)
         };
         let mut ending: Vec<_> = paused.extract_if(.., |it| is_useless(it)).collect();

@@ -6,13 +6,15 @@ use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::explore::{AnyCluster, Cause, Exploration, Reductions, SearchOptions, Sought, Ticket};
+use crate::explore::{
+    AnyCluster, Cause, Exploration, Reductions, SearchHandle, SearchOptions, Sought,
+};
 
 /// A search on a thread of its own.
 pub(super) struct Search {
     /// The indices of the properties that it seeks violations of.
     pub(super) sought: Vec<usize>,
-    pub(super) ticket: Arc<Ticket>,
+    pub(super) handle: Arc<SearchHandle>,
     result: Receiver<Exploration>,
     /// The time of its turns so far.
     time: Duration,
@@ -24,10 +26,10 @@ impl Search {
         cluster: AnyCluster,
         sought: Vec<usize>,
         is_whole: bool,
-        ticket: Arc<Ticket>,
+        handle: Arc<SearchHandle>,
     ) -> Self {
         let (tell, result) = channel();
-        let (nearest, own) = (Sought::Nearest(sought.clone()), Arc::clone(&ticket));
+        let (nearest, own) = (Sought::Nearest(sought.clone()), Arc::clone(&handle));
         thread::spawn(move || {
             let options = if is_whole {
                 SearchOptions::with(Reductions::None)
@@ -37,7 +39,7 @@ impl Search {
             // Ignored: the question no longer waits for it.
             let _ = tell.send(cluster.explore(&nearest, options, &own));
         });
-        Self { sought, ticket, result, time: Duration::ZERO }
+        Self { sought, handle, result, time: Duration::ZERO }
     }
 
     /// Lets it run for `time`. If it has not ended by then, it is paused and returned as the error.
@@ -45,14 +47,14 @@ impl Search {
     /// other worlds.
     pub(super) fn turn(mut self, time: Duration) -> Result<Exploration, Self> {
         let begun = Instant::now();
-        self.ticket.set_paused(false);
+        self.handle.set_paused(false);
         let result = self.result.recv_timeout(time);
         self.time += begun.elapsed();
         match result {
             Ok(exploration) => Ok(Exploration { time: self.time, ..exploration }),
-            Err(_) if self.sought.iter().any(|it| self.ticket.has_violated(*it)) => Ok(self.end()),
+            Err(_) if self.sought.iter().any(|it| self.handle.has_violated(*it)) => Ok(self.end()),
             Err(_) => {
-                self.ticket.set_paused(true);
+                self.handle.set_paused(true);
                 Err(self)
             }
         }
@@ -60,7 +62,7 @@ impl Search {
 
     /// Ends it, and returns what it has found.
     pub(super) fn end(self) -> Exploration {
-        self.ticket.stop(Cause::Time);
+        self.handle.stop(Cause::Time);
         let exploration = self.result.recv().expect("a panic of a search is its result");
         Exploration { time: self.time, ..exploration }
     }

@@ -173,8 +173,8 @@ fn reached(
     time: Duration,
 ) -> (usize, Option<usize>) {
     let cluster = configuration.facing(Workload { environment, clients: workload.clients });
-    let ticket = supervisor.watch(time);
+    let handle = supervisor.watch(time);
     let Exploration { states, generated, .. } =
-        cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
+        cluster.explore(&Sought::Everything, SearchOptions::default(), &handle);
     (states, generated)
 }

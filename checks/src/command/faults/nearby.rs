@@ -158,8 +158,8 @@ impl Nearby {
             return None;
         }
         let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
-        let (found, _) = within(limit, &supervisor, |ticket| {
-            case.cluster.explore(&Sought::Any(sought.clone()), SearchOptions::default(), ticket)
+        let (found, _) = within(limit, &supervisor, |handle| {
+            case.cluster.explore(&Sought::Any(sought.clone()), SearchOptions::default(), handle)
         });
         *unfinished += usize::from(matches!(found.end, End::Truncated(_)));
         let panics = matches!(found.end, End::Panicked { .. });

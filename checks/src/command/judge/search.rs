@@ -63,16 +63,16 @@ impl Broken<'_> {
             let Some(sought) = world.statements().position(|one| one.name == name) else {
                 continue;
             };
-            let (nearest, ticket) = (Sought::Nearest(vec![sought]), supervisor.watch(left / 2));
+            let (nearest, handle) = (Sought::Nearest(vec![sought]), supervisor.watch(left / 2));
             let mut explored = world.cluster.explore(
                 &nearest,
                 SearchOptions::default().threads(resources.threads),
-                &ticket,
+                &handle,
             );
             if let Some(trace) = explored.traces[sought].take() {
                 return Ok(Some((world, trace)));
             }
-            left = left.saturating_sub(ticket.elapsed());
+            left = left.saturating_sub(handle.elapsed());
         }
         let [_, clients] = &self.clients;
         let world = self.configuration(MANY)?.recorded(self.guarantee, clients)?;

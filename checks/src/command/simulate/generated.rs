@@ -111,11 +111,11 @@ impl Simulate {
         interrupt::listen();
         // Each run leaks its scripts, which take a few kilobytes.
         let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
-        let ticket = supervisor.watch(if self.walks.is_some() { Duration::MAX } else { self.time });
+        let handle = supervisor.watch(if self.walks.is_some() { Duration::MAX } else { self.time });
         let mut seeds =
             (0..self.walks.unwrap_or(u64::MAX)).map(|it| self.seed.wrapping_add(it)).peekable();
         while seeds.peek().is_some()
-            && !ticket.is_stopped()
+            && !handle.is_stopped()
             && !interrupt::is_raised()
             && !all.iter().any(Runs::is_over)
         {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::catalog::AnyScenario;
-use crate::explore::{Cause, Ticket};
+use crate::explore::{Cause, SearchHandle};
 use crate::outcome::Outcome;
 use crate::outcome::differences::Difference;
 use crate::run::exploring::Exploring;
@@ -48,12 +48,12 @@ impl Observer for Watch<'_> {
     /// Stops the searches that have too many states. One that finishes just beyond the limit has
     /// exceeded it too, so timing does not decide which scenarios are dropped. Only a violation
     /// just beyond the limit may or may not be found.
-    fn running(&mut self, job: usize, ticket: &Ticket) {
+    fn running(&mut self, job: usize, handle: &SearchHandle) {
         let Some(most) = self.most_states else { return };
-        ticket.limit_states(most);
-        if ticket.states() > most {
+        handle.limit_states(most);
+        if handle.states() > most {
             self.exceeded.insert(job);
-            ticket.stop(Cause::Time);
+            handle.stop(Cause::Time);
         }
     }
 }

@@ -16,7 +16,7 @@ use holdfast_scenarios::generated::SEPARATOR;
 use crate::catalog::AnyScenario;
 use crate::change::Sources;
 use crate::error::Failure;
-use crate::explore::{Exploration, Ticket};
+use crate::explore::{Exploration, SearchHandle};
 use crate::files;
 use crate::outcome::Outcome;
 use crate::run::stages::generated::{GeneratedResult, Loss};
@@ -113,10 +113,10 @@ impl Counts {
 
     /// Notes how many states a search and each of its replicas had. Of two searches, the larger one
     /// counts.
-    pub(crate) fn observe(&mut self, entry: &AnyScenario, ticket: &Ticket) {
+    pub(crate) fn observe(&mut self, entry: &AnyScenario, handle: &SearchHandle) {
         let visited = self.visited.entry(entry.name).or_default();
-        *visited = ticket.states().max(*visited);
-        for (title, states) in ticket.replica_states() {
+        *visited = handle.states().max(*visited);
+        for (title, states) in handle.replica_states() {
             let known = self.replicas.entry(entry.name).or_default();
             let known = known.entry(title.to_lowercase()).or_default();
             *known = *states.max(known);
@@ -268,12 +268,12 @@ mod tests {
             "{HEAD}{}\t40000\tappend 10\tnot appended 9000\tstates of replica 0 900\tstates of replica 1 20\n",
             entry.name
         ));
-        let ticket = crate::explore::Supervisor::new(u64::MAX).watch(std::time::Duration::MAX);
-        ticket.report_replica_states(vec![
+        let handle = crate::explore::Supervisor::new(u64::MAX).watch(std::time::Duration::MAX);
+        handle.report_replica_states(vec![
             ("Replica 0".to_owned(), 3_000),
             ("Replica 1".to_owned(), 2_000),
         ]);
-        counts.observe(entry, &ticket);
+        counts.observe(entry, &handle);
         let told = |states| {
             let coverage =
                 vec![(Kind::Message("append"), 50_000), (Kind::Message("not appended"), 90_000)];

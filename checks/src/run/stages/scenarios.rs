@@ -9,7 +9,7 @@ use holdfast_cluster::designs::DESIGNS;
 use super::counts::Counts;
 use crate::catalog::AnyScenario;
 use crate::change::Sources;
-use crate::explore::{Cause, End, Exploration, Ticket, interrupt};
+use crate::explore::{Cause, End, Exploration, SearchHandle, interrupt};
 use crate::outcome::Outcome;
 use crate::outcome::differences::Difference;
 use crate::run::plan::{Owner, Plan};
@@ -174,8 +174,8 @@ struct Counting<'a> {
 }
 
 impl Observer for Counting<'_> {
-    fn running(&mut self, job: usize, ticket: &Ticket) {
-        self.counts.observe(self.entries[job], ticket);
+    fn running(&mut self, job: usize, handle: &SearchHandle) {
+        self.counts.observe(self.entries[job], handle);
     }
 }
 
@@ -190,20 +190,20 @@ struct News<'a, 'p, 'e> {
 }
 
 impl Observer for News<'_, '_, '_> {
-    fn running(&mut self, job: usize, ticket: &Ticket) {
+    fn running(&mut self, job: usize, handle: &SearchHandle) {
         let entry = self.entries[job];
-        self.stage.counts.observe(entry, ticket);
-        let has_ended = ticket.is_stopped() || !ticket.replica_states().is_empty();
+        self.stage.counts.observe(entry, handle);
+        let has_ended = handle.is_stopped() || !handle.replica_states().is_empty();
         if self.stage.plan.scenarios.len() > 1
             && !has_ended
-            && self.stage.counts.has_exploded(entry, ticket.states())
+            && self.stage.counts.has_exploded(entry, handle.states())
         {
             self.stage.postponed.insert(entry.name);
-            ticket.stop(Cause::Time);
-        } else if !has_ended && self.moment.is_some_and(|it| ticket.elapsed() > it) {
+            handle.stop(Cause::Time);
+        } else if !has_ended && self.moment.is_some_and(|it| handle.elapsed() > it) {
             self.set_aside.insert(entry.name);
             // This cause is only reported if `--fail-fast` ends the run first.
-            ticket.stop(Cause::Failure);
+            handle.stop(Cause::Failure);
         }
     }
 

@@ -108,13 +108,13 @@ fn explore(
     let traffic = deliveries.traffic(family.name, Deliverer::SingleReplica);
     let search = |world: &AnyScenario| {
         let holding = (0..world.claims.len()).filter(|it| world.claims[*it].1 == Verdict::Holds);
-        let (sought, ticket) =
+        let (sought, handle) =
             (Sought::Any(holding.collect()), supervisor.watch(limits.time(world.tier)));
         let traffic = traffic.filter(|_| world.tier == Tier::Quick);
         world.judgement(world.cluster.explore(
             &sought,
             SearchOptions::with(Reductions::SymmetryAndLosses).recording(traffic),
-            &ticket,
+            &handle,
         ))
     };
     let numbered: Vec<_> = worlds.iter().enumerate().collect();
@@ -177,9 +177,9 @@ fn try_at_random(
     isolated: &mut SingleReplicaResult,
 ) {
     let run = |world: &AnyScenario| {
-        let ticket = supervisor.watch(Duration::MAX);
-        let walked = world.cluster.walk_guided(steps, &ticket);
-        let (generated, time) = (Some(walked.steps as usize), ticket.elapsed());
+        let handle = supervisor.watch(Duration::MAX);
+        let walked = world.cluster.walk_guided(steps, &handle);
+        let (generated, time) = (Some(walked.steps as usize), handle.elapsed());
         let nothing = Exploration::partial(vec![None; world.claims.len()]);
         let mut judgement = world.judgement(Exploration { generated, time, ..nothing });
         harm_of(walked).for_each(|harm| take(&mut judgement, harm));
@@ -231,12 +231,12 @@ fn in_a_whole_cluster(family: &Family, difference: &Difference<'_>, limits: &Lim
         long.iter().chain(family.entries()).filter(|it| holds(it)).filter_map(to_walk).collect();
     let resources = limits.of_a_question();
     let supervisor = Supervisor::new(resources.memory);
-    let (ticket, mut count, mut runs) = (supervisor.watch(WALKING), 0, Vec::new());
-    for round in (0..RUNS).take_while(|_| !ticket.is_stopped()) {
+    let (handle, mut count, mut runs) = (supervisor.watch(WALKING), 0, Vec::new());
+    for round in (0..RUNS).take_while(|_| !handle.is_stopped()) {
         let gait =
             Gait { steps: LONGEST_WALK, seed: round << 32, threads: resources.threads as u64 };
         let mut walks =
-            walk(&cases, gait, |it: &Statement| it.name == property, EVERYWHERE, &ticket);
+            walk(&cases, gait, |it: &Statement| it.name == property, EVERYWHERE, &handle);
         count += walks.count;
         runs.extend(match difference.judged {
             Some(_) => {
@@ -262,6 +262,6 @@ fn shortest(
     supervisor: &Supervisor,
 ) -> Option<Trace> {
     let shrunk = place.cluster.shrunk(&trace.path)?;
-    let (sought, ticket) = (Sought::Nearest(vec![property]), supervisor.watch(SHORTENING));
-    shrunk.explore(&sought, SearchOptions::default(), &ticket).traces.swap_remove(property)
+    let (sought, handle) = (Sought::Nearest(vec![property]), supervisor.watch(SHORTENING));
+    shrunk.explore(&sought, SearchOptions::default(), &handle).traces.swap_remove(property)
 }

@@ -47,11 +47,11 @@ pub(crate) fn run(outcomes: &[Outcome<'_>], all: bool, limits: &Limits) -> Vec<S
     let supervisor = Supervisor::new(resources.memory);
     let advance = counting("", chosen.len());
     on_threads(&chosen, resources.threads, |Outcome { entry, judgement }| {
-        let ticket = supervisor.watch(limits.time(entry.tier));
+        let handle = supervisor.watch(limits.time(entry.tier));
         let theirs = entry.judgement(entry.cluster.explore(
             &Sought::Everything,
             SearchOptions::by(Engine::Stateright),
-            &ticket,
+            &handle,
         ));
         let (mut confirmed, mut disagreements) = (Vec::new(), Vec::new());
         for (ours, theirs) in judgement.judged.iter().zip(&theirs.judged) {

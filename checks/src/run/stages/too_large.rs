@@ -14,8 +14,8 @@ use holdfast_search::silence::message;
 use crate::catalog::AnyScenario;
 use crate::explore::on_threads;
 use crate::explore::{
-    AnyCluster, Cause, End, Guided, Reductions, SearchOptions, Sought, Strategy, Supervisor,
-    Ticket, Trace, Walked, interrupt, silently,
+    AnyCluster, Cause, End, Guided, Reductions, SearchHandle, SearchOptions, Sought, Strategy,
+    Supervisor, Trace, Walked, interrupt, silently,
 };
 use crate::outcome::Outcome;
 use crate::resources::Limits;
@@ -74,8 +74,8 @@ pub(crate) fn cover<'o, 'a: 'o>(
             let walked = walk(it, &supervisor, time);
             let walks = walked.walks;
             harm.extend(harm_of(walked));
-            let ticket = supervisor.watch(limits.time(it.entry.tier).min(TOTAL / 3));
-            (smaller, if harm.is_empty() { guide(it.entry, &ticket) } else { Ok(harm) }, walks)
+            let handle = supervisor.watch(limits.time(it.entry.tier).min(TOTAL / 3));
+            (smaller, if harm.is_empty() { guide(it.entry, &handle) } else { Ok(harm) }, walks)
         })
     });
     let each = too_large.iter_mut().zip(covered).filter_map(|(outcome, covered)| {
@@ -126,9 +126,9 @@ fn largest_finished(
         successors(entry.cluster.smaller(), AnyCluster::smaller).collect();
     let mut largest = None;
     for bounds in versions.into_iter().rev().take_while(|_| !interrupt::is_raised()) {
-        let ticket = supervisor.watch(time);
+        let handle = supervisor.watch(time);
         let explored =
-            bounds.explore(&Sought::Everything, SearchOptions::with(reductions), &ticket);
+            bounds.explore(&Sought::Everything, SearchOptions::with(reductions), &handle);
         let smaller = Smaller { bounds, judgement: entry.judgement(explored) };
         let harm: Vec<_> = confirmed(entry, &smaller).collect();
         if !harm.is_empty() {
@@ -180,12 +180,12 @@ fn walk(outcome: &Outcome<'_>, supervisor: &Supervisor, time: Duration) -> Walke
 }
 
 /// The findings of the guided search, or the message of a property's panic.
-fn guide(entry: &AnyScenario, ticket: &Ticket) -> Result<Vec<Harm>, String> {
+fn guide(entry: &AnyScenario, handle: &SearchHandle) -> Result<Vec<Harm>, String> {
     let search = || {
         Guided::new(&entry.cluster, Strategy::ALL, 1).advance(
             GUIDED_STEPS,
             &entry.promised(),
-            ticket,
+            handle,
         )
     };
     let walked = silently(|| catch_unwind(AssertUnwindSafe(search))).map_err(|it| message(&*it))?;
@@ -247,11 +247,11 @@ mod tests {
     #[test]
     fn a_path_of_smaller_bounds_counts_only_if_it_violates_the_property_at_the_full_ones() {
         let entry = overclaimed();
-        let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
+        let handle = Supervisor::new(u64::MAX).watch(Duration::MAX);
         let judgement = entry.judgement(entry.cluster.explore(
             &Sought::Everything,
             SearchOptions::default(),
-            &ticket,
+            &handle,
         ));
         let at = judgement
             .judged
@@ -261,7 +261,7 @@ mod tests {
         let path = &judgement.judged[at].trace.as_ref().expect("a violation has a trace").path;
         let bounds = entry.cluster.shrunk(path).expect("it has that path");
         let shrunk = bounds
-            .explore(&Sought::Everything, SearchOptions::default(), &ticket)
+            .explore(&Sought::Everything, SearchOptions::default(), &handle)
             .traces
             .swap_remove(at);
         let path = shrunk.expect("it keeps what the violation needs").path;

@@ -12,7 +12,7 @@ use std::fmt;
 use holdfast_cluster::{FaultBudget, Subject, Verdict};
 
 use crate::explore::on_threads;
-use crate::explore::{End, SearchOptions, Sought, Supervisor, Ticket};
+use crate::explore::{End, SearchHandle, SearchOptions, Sought, Supervisor};
 use crate::outcome::Outcome;
 use crate::resources::Limits;
 use crate::verdict::{Finding, Judged};
@@ -110,21 +110,21 @@ fn seek_in(
             break;
         }
         let cluster = entry.cluster.with_faults(*faults);
-        let ticket = supervisor.watch(limits.time(entry.tier));
-        ticket.limit_states(MOST_STATES);
+        let handle = supervisor.watch(limits.time(entry.tier));
+        handle.limit_states(MOST_STATES);
         let sought = Sought::Nearest(open.clone());
-        let explored = cluster.explore(&sought, SearchOptions::with(limits.reductions()), &ticket);
+        let explored = cluster.explore(&sought, SearchOptions::with(limits.reductions()), &handle);
         finished += usize::from(matches!(explored.end, End::Exhausted));
-        was_cut_short |= ended_early(&explored.end, &ticket);
+        was_cut_short |= ended_early(&explored.end, &handle);
         let returned = open.extract_if(.., |at| explored.traces[*at].is_some());
         found.extend(returned.map(|at| vanished(at, Beyond::Violated(calls(own, *faults)))));
     }
     let is_about_rest = |at: &usize| entry.properties[*at].subject() == Subject::Rest;
     if open.iter().any(is_about_rest) {
         let cluster = entry.cluster.coming_to_rest();
-        let ticket = supervisor.watch(limits.time(entry.tier));
-        let explored = cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
-        was_cut_short |= ended_early(&explored.end, &ticket);
+        let handle = supervisor.watch(limits.time(entry.tier));
+        let explored = cluster.explore(&Sought::Everything, SearchOptions::default(), &handle);
+        was_cut_short |= ended_early(&explored.end, &handle);
         if explored.traces[0].is_some() {
             let vacuous = open.extract_if(.., |at| is_about_rest(at));
             found.extend(vacuous.map(|at| vanished(at, Beyond::NeverQuiescent)));
@@ -137,8 +137,8 @@ fn seek_in(
     found
 }
 
-fn ended_early(end: &End, ticket: &Ticket) -> bool {
-    matches!(end, End::Truncated(_)) && ticket.states() <= MOST_STATES
+fn ended_early(end: &End, handle: &SearchHandle) -> bool {
+    matches!(end, End::Truncated(_)) && handle.states() <= MOST_STATES
 }
 
 /// The budgets to try: one more fault of one kind, one more of each kind, and then the same with

@@ -10,7 +10,7 @@ use holdfast_models::vocabulary::{Epoch, LogPosition, ReplicaId};
 
 use crate::hosted::Carried;
 use crate::moment::Moment;
-use crate::wire::Ticket;
+use crate::wire::QueueNumber;
 
 /// The minimum time until entries are repeated after the follower has rejected a later message.
 const REFUSED_AFTER: Duration = Duration::from_millis(10);
@@ -45,18 +45,19 @@ struct Part {
     until: Moment,
     /// Whether the wire retransmits the message.
     is_safe: bool,
-    /// The message's ticket while it is queued in the wire. The message counts as sent only when it
-    /// leaves that queue, or copies would pile up behind it on a slow link.
-    ticket: Option<Ticket>,
+    /// The message's queue number while it is queued in the wire. The message counts as sent only
+    /// when it leaves that queue, or copies would pile up behind it on a slow link.
+    queue_number: Option<QueueNumber>,
 }
 
 impl SentRange {
-    fn follow_wire(&mut self, in_transit: Option<&RangeInclusive<Ticket>>, now: Moment) {
-        let is_held =
-            |part: &Part| in_transit.zip(part.ticket).is_some_and(|(all, it)| all.contains(&it));
-        let first = self.parts.partition_point(|part| part.ticket.is_none());
+    fn follow_wire(&mut self, in_transit: Option<&RangeInclusive<QueueNumber>>, now: Moment) {
+        let is_held = |part: &Part| {
+            in_transit.zip(part.queue_number).is_some_and(|(all, it)| all.contains(&it))
+        };
+        let first = self.parts.partition_point(|part| part.queue_number.is_none());
         for part in self.parts.range_mut(first..).take_while(|part| !is_held(part)) {
-            (part.ticket, part.sent_at) = (None, now);
+            (part.queue_number, part.sent_at) = (None, now);
         }
         if in_transit.is_some() {
             self.busy_at = now;
@@ -71,7 +72,7 @@ impl Repeats {
         &mut self,
         to: ReplicaId,
         carried: &Carried,
-        in_transit: Option<RangeInclusive<Ticket>>,
+        in_transit: Option<RangeInclusive<QueueNumber>>,
         now: Moment,
     ) -> usize {
         let Some(told) = self.0.get_mut(&to) else { return 0 };
@@ -79,7 +80,7 @@ impl Repeats {
         let is_settled = now >= told.busy_at + SETTLED_AFTER;
         let is_over = |part: &mut Part| {
             let may_be_lost = !part.is_safe || is_settled || now >= part.sent_at + LOST_AFTER;
-            part.ticket.is_none() && part.until <= now && may_be_lost
+            part.queue_number.is_none() && part.until <= now && may_be_lost
         };
         while let Some(part) = told.parts.pop_front_if(is_over) {
             told.first = part.last.next();
@@ -99,13 +100,13 @@ impl Repeats {
     /// them.
     pub(super) fn leaves_gap(&self, to: ReplicaId, carried: &Carried) -> bool {
         let last = self.parts(to, carried.epoch).next_back();
-        last.is_some_and(|part| part.ticket.is_some() && part.last.next() < carried.first)
+        last.is_some_and(|part| part.queue_number.is_some() && part.last.next() < carried.first)
     }
 
     /// Whether the wire still holds a part for `to` that ends before these entries. The receiver
     /// would reject a heartbeat from their position.
     pub(super) fn holds_earlier(&self, to: ReplicaId, carried: &Carried) -> bool {
-        let held = self.parts(to, carried.epoch).find(|part| part.ticket.is_some());
+        let held = self.parts(to, carried.epoch).find(|part| part.queue_number.is_some());
         held.is_some_and(|part| part.last < carried.first)
     }
 
@@ -119,7 +120,7 @@ impl Repeats {
         &mut self,
         to: ReplicaId,
         carried: &Carried,
-        in_transit: Option<RangeInclusive<Ticket>>,
+        in_transit: Option<RangeInclusive<QueueNumber>>,
         now: Moment,
         patience: Duration,
     ) {
@@ -134,15 +135,17 @@ impl Repeats {
             *told = SentRange { epoch, first, parts: VecDeque::new(), busy_at };
         }
         told.follow_wire(in_transit.as_ref(), now);
-        let ticket = in_transit.map(|all| *all.end());
-        let is_safe = ticket.is_some();
+        let queue_number = in_transit.map(|all| *all.end());
+        let is_safe = queue_number.is_some();
         let (last, until) = (carried.first.previous().plus(carried.count), now + patience);
         match told.parts.back_mut() {
-            Some(part) if is_safe && part.ticket.is_some() && now < part.sent_at + AT_ONCE => {
-                (part.last, part.until, part.ticket) = (last, until, ticket);
+            Some(part)
+                if is_safe && part.queue_number.is_some() && now < part.sent_at + AT_ONCE =>
+            {
+                (part.last, part.until, part.queue_number) = (last, until, queue_number);
             }
             Some(_) | None => {
-                told.parts.push_back(Part { last, sent_at: now, until, is_safe, ticket });
+                told.parts.push_back(Part { last, sent_at: now, until, is_safe, queue_number });
             }
         }
     }
@@ -152,7 +155,7 @@ impl Repeats {
     pub(super) fn refused(&mut self, by: ReplicaId, round_trip: Duration, now: Moment) {
         let after = REFUSED_AFTER.max(round_trip * 2);
         let parts = self.0.get_mut(&by).into_iter().flat_map(|told| &mut told.parts);
-        for part in parts.take_while(|part| part.ticket.is_none()) {
+        for part in parts.take_while(|part| part.queue_number.is_none()) {
             part.until = part.until.min(part.sent_at + after);
             part.is_safe &= now < part.sent_at + after;
         }
@@ -209,8 +212,8 @@ mod tests {
         assert_eq!(repeats.on_their_way(ReplicaId(2), &entries(1, 10), None, at(1)), 0);
     }
 
-    fn long(first: u64, last: u64) -> Option<RangeInclusive<Ticket>> {
-        Some(Ticket(first)..=Ticket(last))
+    fn long(first: u64, last: u64) -> Option<RangeInclusive<QueueNumber>> {
+        Some(QueueNumber(first)..=QueueNumber(last))
     }
 
     #[test]

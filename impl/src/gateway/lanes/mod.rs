@@ -13,7 +13,7 @@ use holdfast_models::vocabulary::{Key, ReplicaId, RequestOptions, Value};
 
 use super::mailbox::LaneId;
 use super::wanted::{Finished, Owner, Wanted};
-use crate::redis::command::{Ended, Job, Lane, Manner, Next, Ran, Ticket};
+use crate::redis::command::{Ended, Job, JobId, Lane, Manner, Next, Ran};
 use slow::{Report, Threads};
 
 /// A reason for two transactions to share a lane.
@@ -34,11 +34,11 @@ pub(super) struct Lanes {
     new: Vec<LaneId>,
     last: LaneId,
     /// The ties of each job that other jobs may join. The next field is the reverse index.
-    ties: BTreeMap<Ticket, Vec<Tie>>,
-    tied: BTreeSet<(Tie, LaneId, Ticket)>,
+    ties: BTreeMap<JobId, Vec<Tie>>,
+    tied: BTreeSet<(Tie, LaneId, JobId)>,
     threads: Threads,
     wanted: VecDeque<Wanted>,
-    ended: Vec<(Ticket, Ended)>,
+    ended: Vec<(JobId, Ended)>,
 }
 
 impl Lanes {
@@ -64,20 +64,20 @@ impl Lanes {
     pub(super) fn submit(&mut self, job: Job) {
         let mut ties = Vec::new();
         if job.transaction.manner() < Manner::Alone {
-            ties.push(Tie::Connection(job.ticket.connection));
+            ties.push(Tie::Connection(job.job_id.connection));
             ties.extend(job.transaction.keys().map(Tie::Key));
         }
         let mut lanes = ties.iter().map(|tie| self.oldest_with(tie));
         let joined = lanes.next().flatten().or_else(|| lanes.flatten().min());
         let id = joined.unwrap_or_else(|| self.open());
-        self.tied.extend(ties.iter().map(|tie| (tie.clone(), id, job.ticket)));
-        self.ties.insert(job.ticket, ties);
+        self.tied.extend(ties.iter().map(|tie| (tie.clone(), id, job.job_id)));
+        self.ties.insert(job.job_id, ties);
         self.lanes.get_mut(&id).expect("a lane outlives the ties of its jobs").push(job);
     }
 
     fn oldest_with(&self, tie: &Tie) -> Option<LaneId> {
         let (found, id, _) =
-            self.tied.range((tie.clone(), LaneId(0), Ticket::default())..).next()?;
+            self.tied.range((tie.clone(), LaneId(0), JobId::default())..).next()?;
         (found == tie).then_some(*id)
     }
 
@@ -115,7 +115,7 @@ impl Lanes {
     }
 
     /// The jobs that have ended since the last call.
-    pub(super) fn take_ended(&mut self) -> Vec<(Ticket, Ended)> {
+    pub(super) fn take_ended(&mut self) -> Vec<(JobId, Ended)> {
         std::mem::take(&mut self.ended)
     }
 
@@ -123,11 +123,11 @@ impl Lanes {
     fn drive(&mut self, id: LaneId, now: Instant, event: impl FnOnce(&mut Lane) -> Next) {
         let Some(lane) = self.lanes.get_mut(&id) else { return };
         let next = event(lane);
-        for (ticket, ended) in lane.take_ended() {
-            for tie in self.ties.remove(&ticket).into_iter().flatten() {
-                self.tied.remove(&(tie, id, ticket));
+        for (job_id, ended) in lane.take_ended() {
+            for tie in self.ties.remove(&job_id).into_iter().flatten() {
+                self.tied.remove(&(tie, id, job_id));
             }
-            self.ended.push((ticket, ended));
+            self.ended.push((job_id, ended));
         }
         match next {
             Next::Ask(operation, seen, deadline) => {

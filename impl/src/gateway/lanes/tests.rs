@@ -46,9 +46,9 @@ impl Gateway {
             panic!("{commands}")
         };
         self.submitted += 1;
-        let (ticket, seen) = (Ticket { connection, command: self.submitted }, Token::default());
+        let (job_id, seen) = (JobId { connection, command: self.submitted }, Token::default());
         let (deadline, room) = (self.now + Duration::from_secs(1), Room::Next(10_000));
-        self.lanes.submit(Job { ticket, transaction, seen, deadline, room });
+        self.lanes.submit(Job { job_id, transaction, seen, deadline, room });
     }
 
     fn execute(&mut self, mut operation: Operation) -> Answered {

@@ -12,7 +12,7 @@ use holdfast_models::vocabulary::{ClientId, RequestId};
 
 use crate::moment::Moment;
 use crate::native::Body;
-use crate::wire::Ticket;
+use crate::wire::QueueNumber;
 
 /// The longest time that a message waits.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -25,7 +25,7 @@ const DELAY: Duration = Duration::from_micros(1);
 pub(super) struct Backlog {
     waiting: BTreeMap<ClientId, Waiting>,
     /// The requests whose messages may still be in transit.
-    sent: BTreeMap<ClientId, (RequestId, Ticket)>,
+    sent: BTreeMap<ClientId, (RequestId, QueueNumber)>,
 }
 
 struct Waiting {
@@ -42,12 +42,13 @@ impl Backlog {
         &mut self,
         body: &Body,
         length: usize,
-        in_transit: Option<RangeInclusive<Ticket>>,
+        in_transit: Option<RangeInclusive<QueueNumber>>,
         now: Moment,
     ) {
         let Some((client, request)) = body.request() else { return };
-        self.sent
-            .retain(|_, (_, ticket)| in_transit.as_ref().is_some_and(|it| it.contains(ticket)));
+        self.sent.retain(|_, (_, queue_number)| {
+            in_transit.as_ref().is_some_and(|it| it.contains(queue_number))
+        });
         let is_waiting = self
             .waiting
             .get(&client)
@@ -63,12 +64,12 @@ impl Backlog {
         self.waiting.remove(&client);
     }
 
-    /// Takes the message whose turn it is, and notes that it leaves with this `ticket`.
-    pub(super) fn take(&mut self, ticket: Ticket, now: Moment) -> Option<Body> {
+    /// Takes the message whose turn it is, and notes that it leaves with this `queue_number`.
+    pub(super) fn take(&mut self, queue_number: QueueNumber, now: Moment) -> Option<Body> {
         self.waiting.retain(|_, it| now < it.since + PATIENCE);
         let client = *self.waiting.iter().min_by_key(|(_, it)| it.turn)?.0;
         let Waiting { request, body, .. } = self.waiting.remove(&client)?;
-        self.sent.insert(client, (request, ticket));
+        self.sent.insert(client, (request, queue_number));
         Some(body)
     }
 

@@ -244,7 +244,7 @@ impl Peer {
     fn fill(&mut self, now: Moment) {
         while !self.backlog.is_empty()
             && self.leaving.unsent() < READY
-            && let Some(body) = self.backlog.take(self.leaving.next_ticket(), now)
+            && let Some(body) = self.backlog.take(self.leaving.next_queue_number(), now)
         {
             self.leaving.add(encode(&body), false, now);
         }

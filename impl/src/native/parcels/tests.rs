@@ -179,10 +179,10 @@ fn only_the_latest_message_of_a_client_waits_and_not_for_long() {
         backlog.add(&ask(client, request, b""), length, None, at(since));
     }
     backlog.forget(ClientId(3));
-    let ticket = crate::wire::Ticket(1);
-    let taken = Vec::from_iter(std::iter::from_fn(|| backlog.take(ticket, at(1_200))));
+    let queue_number = crate::wire::QueueNumber(1);
+    let taken = Vec::from_iter(std::iter::from_fn(|| backlog.take(queue_number, at(1_200))));
     assert_eq!(taken, [ask(2, 2, b""), ask(4, 1, b"")]);
-    backlog.add(&taken[0], 9, Some(ticket..=ticket), at(1_300));
+    backlog.add(&taken[0], 9, Some(queue_number..=queue_number), at(1_300));
     assert!(backlog.is_empty(), "it is in transit");
     backlog.add(&taken[0], 9, None, at(1_400));
     assert!(!backlog.is_empty(), "it has arrived, but is still wanted");

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::{LogPosition, Operation, Token};
 
-use super::{Answered, Ended, Job, Lane, Next, Plan, Room, Step, Task, Ticket, Watched};
+use super::{Answered, Ended, Job, JobId, Lane, Next, Plan, Room, Step, Task, Watched};
 use crate::redis::codec::Response;
 
 /// A command on keys, which is a task or a transaction in a lane of its own.
@@ -37,7 +37,7 @@ impl Execution {
             Plan::Task(task) => task.begin(),
             Plan::Transaction(transaction) => {
                 self.lane.push(Job {
-                    ticket: Ticket::default(),
+                    job_id: JobId::default(),
                     transaction: transaction.clone(),
                     seen: self.seen,
                     deadline: self.now + Duration::from_secs(1),

@@ -68,6 +68,6 @@ pub use table::{COMMANDS, Command, Kind};
 pub(crate) use task::{Footprint, Task};
 pub(crate) use transaction::Watched;
 pub(crate) use transaction::{
-    Ended, Job, Lane, Manner, Next, Ran, Room, Snapshot, Ticket, Transaction,
+    Ended, Job, JobId, Lane, Manner, Next, Ran, Room, Snapshot, Transaction,
 };
 pub(crate) use wait::{Updated, Wait};

@@ -18,7 +18,7 @@ use super::components::Components;
 use super::due::{DueStep, Graph, Observer};
 use crate::found::Then;
 use crate::space::{Property, PropertyKind};
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 
 /// A violation of a liveness property.
 pub(crate) struct Failure {
@@ -45,11 +45,11 @@ pub(crate) fn judge(
     properties: &[Property],
     graph: Graph,
     observer: Observer<'_>,
-    ticket: &Ticket,
+    handle: &SearchHandle,
 ) -> Option<Outcome> {
-    let components = Components::find(&graph, || ticket.is_stopped())?;
+    let components = Components::find(&graph, || handle.is_stopped())?;
     let bytes = graph.bytes() + components.bytes();
-    let mut judge = CycleCheck { graph, components, observer, fair: HashMap::new(), ticket };
+    let mut judge = CycleCheck { graph, components, observer, fair: HashMap::new(), handle };
     let mut failures = Vec::new();
     for (property, what) in properties.iter().enumerate() {
         let failure = match what.kind {
@@ -60,7 +60,7 @@ pub(crate) fn judge(
         failures.extend(failure.map(|failure| (property, failure)));
     }
     // Results after a stop are not reliable.
-    (!ticket.is_stopped()).then_some(Outcome { failures, bytes })
+    (!handle.is_stopped()).then_some(Outcome { failures, bytes })
 }
 
 struct CycleCheck<'a> {
@@ -70,7 +70,7 @@ struct CycleCheck<'a> {
     /// For components of several states, whether a fair run can stay there.
     fair: HashMap<u32, bool>,
     /// After a stop, checks return early with wrong answers.
-    ticket: &'a Ticket,
+    handle: &'a SearchHandle,
 }
 
 impl CycleCheck<'_> {
@@ -115,7 +115,7 @@ impl CycleCheck<'_> {
     /// Whether a fair run can stay in a component. It cannot if some action is possible in all its
     /// states and always leads out.
     fn is_fair(&mut self, component: u32) -> bool {
-        let Self { graph, components, observer, fair, ticket } = self;
+        let Self { graph, components, observer, fair, handle } = self;
         let states = components.states(component);
         if let [alone] = states {
             // There are no steps from a state to itself, since they would change nothing.
@@ -124,7 +124,7 @@ impl CycleCheck<'_> {
         *fair.entry(component).or_insert_with(|| {
             let mut neglected: Option<HashSet<u32>> = None;
             for state in states {
-                if ticket.is_stopped() {
+                if handle.is_stopped() {
                     return false;
                 }
                 let steps = observer.steps(*state);
@@ -152,7 +152,7 @@ impl CycleCheck<'_> {
         let mut at = first;
         let mut owed = self.possible(first);
         let mut is_bad = self.graph.is_bad(first, property);
-        while (!is_bad || !owed.is_empty()) && !self.ticket.is_stopped() {
+        while (!is_bad || !owed.is_empty()) && !self.handle.is_stopped() {
             let way = self.way(at, |jury, step| {
                 if is_bad {
                     owed.contains(&step.action) || !owed.is_subset(&jury.possible(step.to))
@@ -186,7 +186,7 @@ impl CycleCheck<'_> {
         let mut reached_by: HashMap<u32, (u32, DueStep)> = HashMap::new();
         let mut open = VecDeque::from([start]);
         while let Some(state) = open.pop_front() {
-            if self.ticket.is_stopped() {
+            if self.handle.is_stopped() {
                 return Vec::new();
             }
             for step in self.observer.steps(state) {

@@ -7,7 +7,7 @@ use crate::step::judge::Judges;
 use crate::step::lessons::Successors;
 use crate::step::parts::Parts;
 use crate::store::visited::Visited;
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 use crate::threads::Threads;
 
 /// A step that changes the state and is not a fault.
@@ -92,7 +92,7 @@ impl Graph {
         threads: &Threads,
         observer: impl Fn() -> Observer<'a>,
         states: usize,
-        ticket: &Ticket,
+        handle: &SearchHandle,
     ) -> Result<Option<Self>, PanickedProperty> {
         let mut observers: Vec<_> = (0..threads.count()).map(|_| observer()).collect();
         let (ends, bad) = (Vec::with_capacity(states), Vec::with_capacity(states));
@@ -100,7 +100,7 @@ impl Graph {
         for first in (0..states).step_by(ROUND) {
             let part = |observer: &mut Observer<'_>, states| Some(Self::part(observer, states));
             let parts = threads.share(&mut observers, first..states.min(first + ROUND), part);
-            let Some(parts) = parts.filter(|_| !ticket.is_stopped()) else { return Ok(None) };
+            let Some(parts) = parts.filter(|_| !handle.is_stopped()) else { return Ok(None) };
             for part in parts {
                 graph.append(&part?);
             }

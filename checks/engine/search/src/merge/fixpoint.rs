@@ -17,7 +17,7 @@ use super::cores::{Numbered, Stripper};
 use crate::step::expand::{Expander, KINDS};
 use crate::store::batch::{Batch, Expanded};
 use crate::store::cache::Cache;
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 use crate::symmetry::audit::ThreadAudit;
 use crate::threads::Threads;
 
@@ -34,7 +34,7 @@ const ACTED_ON_OBSOLETE: u32 = 1 << 31;
 pub(crate) enum Advance {
     /// No core can gain another message.
     Complete,
-    /// The budget is used up, or the ticket was stopped.
+    /// The budget is used up, or the handle was stopped.
     Paused,
     /// Merging cannot decide this model: a property depends on absent messages, something panics,
     /// or the symmetry or `is_obsolete` is wrong.
@@ -121,19 +121,24 @@ impl<'a> Fixpoint<'a> {
     }
 
     /// Expands cores until the fixpoint is reached or there are more than `most` cores.
-    pub(crate) fn advance(&mut self, most: usize, threads: &Threads, ticket: &Ticket) -> Advance {
+    pub(crate) fn advance(
+        &mut self,
+        most: usize,
+        threads: &Threads,
+        handle: &SearchHandle,
+    ) -> Advance {
         let Model { judges, inboxes, .. } = self.model;
         while judges.reading_quiescence() & self.open == 0 && !inboxes.steps_read_quiescence() {
             if self.queue.is_empty() {
                 return Advance::Complete;
             }
-            if ticket.has_to_spill() {
+            if handle.has_to_spill() {
                 break;
             }
-            if self.cores.len() > most || ticket.is_stopped() {
+            if self.cores.len() > most || handle.is_stopped() {
                 return Advance::Paused;
             }
-            if !self.one_round(threads, ticket) {
+            if !self.one_round(threads, handle) {
                 break;
             }
         }
@@ -141,7 +146,7 @@ impl<'a> Fixpoint<'a> {
     }
 
     /// Returns false if merging has to be abandoned.
-    fn one_round(&mut self, threads: &Threads, ticket: &Ticket) -> bool {
+    fn one_round(&mut self, threads: &Threads, handle: &SearchHandle) -> bool {
         let due: Vec<_> =
             std::iter::from_fn(|| self.queue.pop()).take(ROUND).map(|it| it.0).collect();
         let mut workers = std::mem::take(&mut self.workers);
@@ -163,7 +168,7 @@ impl<'a> Fixpoint<'a> {
             {
                 if let Some((found, weight)) = *judged {
                     (self.found[core as usize], self.states) = (found, self.states + weight);
-                    ticket.visit(1);
+                    handle.visit(1);
                 }
                 self.take_successors(core, chunk, start..*end);
                 start = *end;

@@ -12,7 +12,7 @@ use super::fixpoint::{Fixpoint, UNREACHED, distances};
 use crate::found::Row;
 use crate::step::expand::Expander;
 use crate::store::batch::{Batch, Expanded};
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 
 /// The result of looking for a real path.
 pub(super) enum Reach {
@@ -20,7 +20,7 @@ pub(super) enum Reach {
     Path(Vec<Row>),
     /// No real state has a core that is a goal.
     Unreachable,
-    /// The budget ran out, or the ticket was stopped.
+    /// The budget ran out, or the handle was stopped.
     Unknown,
 }
 
@@ -60,7 +60,7 @@ impl<'f, 'a> Guided<'f, 'a> {
     }
 
     /// Looks for a state that violates or reaches `property`, among at most `most` states.
-    pub(super) fn nearest(&mut self, property: usize, most: usize, ticket: &Ticket) -> Reach {
+    pub(super) fn nearest(&mut self, property: usize, most: usize, handle: &SearchHandle) -> Reach {
         let Self { fixpoint, predecessors, expander, stripper } = self;
         let goals = (0..).zip(&fixpoint.found).filter(|(_, found)| *found >> property & 1 == 1);
         let left =
@@ -83,7 +83,7 @@ impl<'f, 'a> Guided<'f, 'a> {
                 continue;
             } else if way.left == 0 {
                 return Reach::Path(frontier.path_to(state));
-            } else if frontier.states.len() > most || ticket.is_stopped() {
+            } else if frontier.states.len() > most || handle.is_stopped() {
                 return Reach::Unknown;
             }
             expander.expand(frontier.states.row(state), &mut [Expanded::new(1)], &mut batch);

@@ -18,7 +18,7 @@ use crate::found::{Found, Route, Then};
 use crate::step::judge::Judges;
 use crate::step::parts::Parts;
 use crate::store::bits::ones;
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 use crate::symmetry::renamed::Symmetry;
 use cores::{Numbered, Stripper};
 pub(crate) use fixpoint::{Advance, Fixpoint};
@@ -98,7 +98,7 @@ pub(crate) struct Merged {
 
 impl Merged {
     /// Decides the properties `open`, given as bits.
-    pub(crate) fn decide(fixpoint: Fixpoint<'_>, open: u32, ticket: &Ticket) -> Self {
+    pub(crate) fn decide(fixpoint: Fixpoint<'_>, open: u32, handle: &SearchHandle) -> Self {
         let (model, cores) = (fixpoint.model, fixpoint.cores.len());
         let found = Found {
             states: fixpoint.states,
@@ -117,7 +117,7 @@ impl Merged {
         }
         let mut guided = Guided::new(&fixpoint);
         for property in ones(reached.into()) {
-            match guided.nearest(property, FEWEST_GUIDED.max(2 * cores), ticket) {
+            match guided.nearest(property, FEWEST_GUIDED.max(2 * cores), handle) {
                 Reach::Path(rows) => {
                     merged.found.routes[property] =
                         Some(Route { rows, then: Then::Found, cycle: Vec::new() });

@@ -34,7 +34,7 @@ use crate::space::{NewSpace, Space};
 use crate::step::judge::Judges;
 use crate::step::lessons::Successors;
 use crate::step::parts::Parts;
-use crate::supervisor::{Cause, Ticket};
+use crate::supervisor::{Cause, SearchHandle};
 use crate::team::{Group, Seat, Share, Watch};
 use dataflow::Endpoint;
 use letter::{Content, Letter};
@@ -61,7 +61,7 @@ pub(crate) fn search(
     new: &NewSpace<'_>,
     space: &dyn Space,
     mut group: Group,
-    ticket: &Ticket,
+    handle: &SearchHandle,
 ) -> (Found, Share) {
     let seats = std::mem::take(&mut group.seats);
     let watch = &*group.watch;
@@ -70,7 +70,7 @@ pub(crate) fn search(
             let spawn = |seat| {
                 // Panics of threads with this name count as findings.
                 let name = "checker-peer".to_owned();
-                let work = move || explore(new, seat, watch, ticket);
+                let work = move || explore(new, seat, watch, handle);
                 let spawned = thread::Builder::new().name(name).spawn_scoped(scope, work);
                 spawned.expect("a process that explores may start threads")
             };
@@ -96,9 +96,9 @@ pub(crate) fn search(
 }
 
 /// The search of one peer.
-fn explore(new: &NewSpace<'_>, seat: Seat, watch: &Watch, ticket: &Ticket) -> Explored {
+fn explore(new: &NewSpace<'_>, seat: Seat, watch: &Watch, handle: &SearchHandle) -> Explored {
     let mut explored = Explored::default();
-    let run = || explore_levels(&*new(), seat, watch, ticket, &mut explored);
+    let run = || explore_levels(&*new(), seat, watch, handle, &mut explored);
     if let Err(payload) = catch_unwind(AssertUnwindSafe(run)) {
         // The dataflow panics if a connection is lost.
         if !watch.has_lost_somebody() {
@@ -114,7 +114,7 @@ fn explore_levels(
     space: &dyn Space,
     seat: Seat,
     watch: &Watch,
-    ticket: &Ticket,
+    handle: &SearchHandle,
     explored: &mut Explored,
 ) {
     let parts = Parts::of(space);
@@ -122,8 +122,8 @@ fn explore_levels(
     let mut post = Endpoint::new(seat.take());
     let mut peer = Peer::new(parts, &judges, post.me(), post.peers());
     for level in 0.. {
-        let Some(all) = explore_level(level, &mut peer, &mut post, watch, ticket) else { return };
-        explored.states = peer.tally(ticket).states;
+        let Some(all) = explore_level(level, &mut peer, &mut post, watch, handle) else { return };
+        explored.states = peer.tally(handle).states;
         explored.lessons = peer.lessons_learned;
         let has_ended = all.stopped.is_some() || all.new == 0;
         explored.exhausted = all.stopped.is_none() && all.new == 0;
@@ -135,7 +135,7 @@ fn explore_levels(
         peer.begin_next_level();
     }
     if let Some(cause) = &explored.all.stopped {
-        ticket.stop(cause.clone());
+        handle.stop(cause.clone());
     }
     post.close(|| watch.is_broken());
 }
@@ -147,12 +147,12 @@ fn explore_level(
     peer: &mut Peer<'_>,
     post: &mut Endpoint,
     watch: &Watch,
-    ticket: &Ticket,
+    handle: &SearchHandle,
 ) -> Option<Tally> {
     let from = post.me() as u32;
     let letter = |to: usize, content| Letter { level, from, to: to as u32, content };
     // All peers have to get the same tally, even if this one is stopped meanwhile.
-    let tally = peer.tally(ticket);
+    let tally = peer.tally(handle);
     for to in 0..post.peers() {
         post.send(letter(to, Content::Tally(tally.clone())));
     }
@@ -162,7 +162,7 @@ fn explore_level(
             match content {
                 Content::Tally(tally) => tallies[from as usize] = Some(tally),
                 // A stopped peer accepts no more states.
-                Content::States(_) if ticket.is_stopped() => {}
+                Content::States(_) if handle.is_stopped() => {}
                 Content::States(states) => {
                     if let Err(why) = peer.read(from as usize, &states) {
                         let said = format!("peer {from} explores another model: {why}");
@@ -173,8 +173,8 @@ fn explore_level(
         }
     };
     let mut has_more = true;
-    while has_more && !ticket.is_stopped() && !watch.is_broken() {
-        has_more = peer.expand(ticket);
+    while has_more && !handle.is_stopped() && !watch.is_broken() {
+        has_more = peer.expand(handle);
         for (to, states) in peer.take_letters(!has_more) {
             post.send(letter(to, Content::States(states)));
         }
@@ -188,7 +188,7 @@ fn explore_level(
         receive(peer, post.wait(level));
     }
     if let Some(silent) = tallies.iter().position(Option::is_none) {
-        ticket.stop(Cause::Lost(watch.process_of(silent, post.peers())));
+        handle.stop(Cause::Lost(watch.process_of(silent, post.peers())));
     }
     tallies.into_iter().collect::<Option<_>>().map(Tally::of_all)
 }

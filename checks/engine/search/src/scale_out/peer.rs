@@ -17,7 +17,7 @@ use crate::store::bits::ones;
 use crate::store::cache::Cache;
 use crate::store::rows::digest;
 use crate::store::visited::Visited;
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 use crate::threads::Threads;
 
 /// The number of states that are expanded at a time, and that arrive before they are added to the
@@ -111,21 +111,21 @@ impl<'a> Peer<'a> {
     }
 
     /// Expands some states of this level. Returns whether there are more.
-    pub(super) fn expand(&mut self, ticket: &Ticket) -> bool {
+    pub(super) fn expand(&mut self, handle: &SearchHandle) -> bool {
         let end = self.order.len().min(self.expanded + SLICE);
-        ticket.visit(end - self.expanded);
+        handle.visit(end - self.expanded);
         for place in self.expanded..end {
-            self.expand_state(self.order[place] as usize, ticket);
+            self.expand_state(self.order[place] as usize, handle);
         }
         self.expanded = end;
         end < self.order.len()
     }
 
-    fn expand_state(&mut self, state: usize, ticket: &Ticket) {
+    fn expand_state(&mut self, state: usize, handle: &SearchHandle) {
         let row = self.visited.row(state);
         let mut path = self.level.path(state).to_vec();
         let expanded = self.successors.expand(&row);
-        self.judge(&row, &path, expanded, ticket);
+        self.judge(&row, &path, expanded, handle);
         // Moved out and back, since the loop changes other fields.
         let batch = replace(&mut self.successors.batch, Batch::new(row.len()));
         self.results.generated += batch.len();
@@ -226,7 +226,7 @@ impl<'a> Peer<'a> {
         self.expanded = 0;
     }
 
-    fn judge(&mut self, row: &[u32], path: &[u16], expanded: Expanded, ticket: &Ticket) {
+    fn judge(&mut self, row: &[u32], path: &[u16], expanded: Expanded, handle: &SearchHandle) {
         if expanded.has_panicked {
             // After a panic there is no state to check.
             self.results.panicked.get_or_insert_with(|| path.to_vec());
@@ -244,7 +244,7 @@ impl<'a> Peer<'a> {
         for property in ones(found.into()) {
             self.decide(property, Decided { at: path.to_vec(), misjudged: None });
             if !self.parts.space.properties()[property].is_witness() {
-                ticket.found_violation();
+                handle.found_violation();
             }
         }
     }
@@ -255,11 +255,11 @@ impl<'a> Peer<'a> {
     }
 
     /// This peer's progress and results.
-    pub(super) fn tally(&self, ticket: &Ticket) -> Tally {
+    pub(super) fn tally(&self, handle: &SearchHandle) -> Tally {
         let tables = self.visited.bytes() + self.level.bytes() + self.origins.bytes();
         Tally {
             new: self.level.len(),
-            stopped: ticket.cause().or_else(|| self.results.stopped.clone()),
+            stopped: handle.cause().or_else(|| self.results.stopped.clone()),
             states: self.visited.len() - usize::from(!self.owns_initial),
             bytes: tables + self.parts.bytes() + self.judges.bytes(),
             counts: self.successors.expander.counts[..self.parts.space.kinds()].to_vec(),

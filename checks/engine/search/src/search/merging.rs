@@ -6,7 +6,7 @@ use super::Search;
 use super::round::Round;
 use crate::found::Found;
 use crate::merge::{Advance, Fixpoint, Merged, Merging, Model, cores_among};
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 
 /// How far merging has come.
 pub(super) enum Turn<'a> {
@@ -45,8 +45,8 @@ impl Search<'_> {
             }
         };
         let most = when.most_cores(visited);
-        self.merging = match fixpoint.advance(most, &round.threads, round.ticket) {
-            Advance::Complete => Turn::Done(Merged::decide(*fixpoint, open, round.ticket)),
+        self.merging = match fixpoint.advance(most, &round.threads, round.handle) {
+            Advance::Complete => Turn::Done(Merged::decide(*fixpoint, open, round.handle)),
             Advance::Paused => Turn::Running(fixpoint, when),
             Advance::Abandoned => Turn::Off,
         };
@@ -66,12 +66,12 @@ impl Search<'_> {
 
     /// The result of a search that has ended before its exact part was complete, and whether
     /// merging has decided it.
-    pub(super) fn found_with_merging(mut self, ticket: &Ticket) -> (Found, bool) {
+    pub(super) fn found_with_merging(mut self, handle: &SearchHandle) -> (Found, bool) {
         let is_decided = self.is_decided_by_merging();
         let Turn::Done(mut merged) = std::mem::replace(&mut self.merging, Turn::Off) else {
-            return (self.found(false, ticket), false);
+            return (self.found(false, handle), false);
         };
-        let mut found = self.found(is_decided, ticket);
+        let mut found = self.found(is_decided, handle);
         // The paths of the guided search are real, even if another property stays undecided.
         for (exact, guided) in found.routes.iter_mut().zip(&mut merged.found.routes) {
             *exact = exact.take().or(guided.take());

@@ -33,7 +33,7 @@ use crate::storage::Kept;
 use crate::store::batch::Batch;
 use crate::store::spill::Room;
 use crate::store::visited::Visited;
-use crate::supervisor::{Cause, Ticket};
+use crate::supervisor::{Cause, SearchHandle};
 use crate::symmetry::orbit::Representatives;
 use crate::symmetry::renamed::Symmetry;
 use crate::threads::Threads;
@@ -47,8 +47,8 @@ type Discoveries = (Vec<Option<Route>>, Option<Panic>);
 
 /// Searches `space` breadth first. Each returned path is a shortest one, and does not depend on the
 /// number of threads.
-pub fn search(space: &dyn Space, sought: &Sought, threads: usize, ticket: &Ticket) -> Found {
-    search_merging((space, None), sought, threads, ticket).0
+pub fn search(space: &dyn Space, sought: &Sought, threads: usize, handle: &SearchHandle) -> Found {
+    search_merging((space, None), sought, threads, handle).0
 }
 
 /// Like [`search()`], but a large search alternates with [merging](Merging), which may decide it
@@ -61,13 +61,13 @@ pub fn search_merging(
     (space, merging): (&dyn Space, Option<(&dyn Inboxes, Merging)>),
     sought: &Sought,
     threads: usize,
-    ticket: &Ticket,
+    handle: &SearchHandle,
 ) -> (Found, bool) {
     let parts = Parts::of(space);
     let judges = Judges::new(parts);
     // Resuming learns ids by recomputing successors, and symmetry reduction would replace those
     // successors.
-    let is_whole = ticket.storage().checkpointing.is_some();
+    let is_whole = handle.storage().checkpointing.is_some();
     let symmetry = if is_whole { Ok(None) } else { Symmetry::of(space) };
     let (symmetry, wrong) = symmetry.map_or_else(|wrong| (None, Some(wrong)), |it| (it, None));
     let threads = Threads::new(threads);
@@ -75,7 +75,7 @@ pub fn search_merging(
     let mut round = Round {
         workers: (0..threads.count()).map(new).collect(),
         threads,
-        ticket,
+        handle,
         batch: Batch::new(parts.columns()),
     };
     let first = space.initial();
@@ -85,7 +85,7 @@ pub fn search_merging(
         properties,
         judges: &judges,
         symmetry: symmetry.as_ref(),
-        visited: Visited::new(&first, round.threads.count(), ticket.storage().compressed),
+        visited: Visited::new(&first, round.threads.count(), handle.storage().compressed),
         liveness: Outcome::default(),
         stood_for: 0,
         room: None,
@@ -97,7 +97,7 @@ pub fn search_merging(
             ..Progress::default()
         },
         checkpoints: None,
-        merging: match merging.filter(|_| !is_whole && !ticket.storage().compressed) {
+        merging: match merging.filter(|_| !is_whole && !handle.storage().compressed) {
             Some((inboxes, when)) => Turn::Waiting(
                 Model { parts, inboxes, judges: &judges, symmetry: symmetry.as_ref() },
                 when,
@@ -105,16 +105,16 @@ pub fn search_merging(
             None => Turn::Off,
         },
     };
-    let explored = search.begin(&first, ticket).and_then(|()| search.run(sought, &mut round));
-    let is_explored = ticket.or_stop(explored).unwrap_or(false);
+    let explored = search.begin(&first, handle).and_then(|()| search.run(sought, &mut round));
+    let is_explored = handle.or_stop(explored).unwrap_or(false);
     // The last round may be incomplete.
     round.count(&mut search.progress.counts);
     drop(round.workers);
     if !is_explored {
-        return search.found_with_merging(ticket);
+        return search.found_with_merging(handle);
     }
-    let exhausted = search.judge_what_may_follow(&round.threads, ticket);
-    (search.found(exhausted, ticket), false)
+    let exhausted = search.judge_what_may_follow(&round.threads, handle);
+    (search.found(exhausted, handle), false)
 }
 
 /// The state of a search, with its results.
@@ -152,7 +152,7 @@ impl Search<'_> {
             if self.let_merging_take_its_turn(round) {
                 return Ok(false);
             }
-            round.ticket.end_level(self.visited.len());
+            round.handle.end_level(self.visited.len());
             self.progress.depth += 1;
             self.progress.level_end = self.visited.len();
         }
@@ -169,12 +169,12 @@ impl Search<'_> {
             self.write_checkpoint()?;
             return Ok(true);
         };
-        findings.into_iter().for_each(|findings| self.note(findings, round.ticket));
+        findings.into_iter().for_each(|findings| self.note(findings, round.handle));
         round.count(&mut self.progress.counts);
         self.progress.next = end;
         // With a wrong symmetry, other results mean nothing.
         let is_satisfied = self.is_satisfied(sought) || self.is_misled();
-        self.keep_within_memory(is_satisfied || end == level_end, round.ticket)?;
+        self.keep_within_memory(is_satisfied || end == level_end, round.handle)?;
         if self.checkpoints.as_ref().is_some_and(Checkpoints::is_due) {
             self.write_checkpoint()?;
         }
@@ -198,24 +198,24 @@ impl Search<'_> {
     }
 
     /// Checks liveness after a complete search. Returns whether it could.
-    fn judge_what_may_follow(&mut self, threads: &Threads, ticket: &Ticket) -> bool {
+    fn judge_what_may_follow(&mut self, threads: &Threads, handle: &SearchHandle) -> bool {
         let asked = self.bits(|property| self.properties[property].is_liveness());
         if asked == 0 {
             return true;
         }
         if self.visited.is_on_disk() {
-            ticket.stop(Cause::OnDisk);
+            handle.stop(Cause::OnDisk);
             return false;
         }
         let observer = || Observer::new(self.parts, self.judges, &self.visited, asked);
-        let graph = Graph::build(threads, observer, self.visited.len(), ticket);
-        match graph.map(|graph| cycles::judge(self.properties, graph?, observer(), ticket)) {
+        let graph = Graph::build(threads, observer, self.visited.len(), handle);
+        match graph.map(|graph| cycles::judge(self.properties, graph?, observer(), handle)) {
             Ok(None) => return false,
             Ok(Some(outcome)) => self.liveness = outcome,
             Err(misjudged) => _ = self.progress.misjudged.get_or_insert(misjudged),
         }
         if !self.liveness.failures.is_empty() {
-            ticket.found_violation();
+            handle.found_violation();
         }
         true
     }
@@ -232,7 +232,7 @@ impl Search<'_> {
         }
     }
 
-    fn note(&mut self, findings: Findings, ticket: &Ticket) {
+    fn note(&mut self, findings: Findings, handle: &SearchHandle) {
         let Progress { shown, panicked, misjudged, generated, .. } = &mut self.progress;
         // Whether a property is still evaluated after its violation depends on the size of a round.
         // So a panic in such an evaluation does not count.
@@ -241,7 +241,7 @@ impl Search<'_> {
         for (property, state) in findings.found {
             shown[property].get_or_insert(state);
             if !self.properties[property].is_witness() {
-                ticket.found_violation_of(property);
+                handle.found_violation_of(property);
             }
         }
         *panicked = panicked.or(findings.panicked);
@@ -249,15 +249,15 @@ impl Search<'_> {
         self.stood_for += findings.states;
     }
 
-    fn found(mut self, exhausted: bool, ticket: &Ticket) -> Found {
-        let (told, states) = (ticket.or_stop(self.discoveries()), ticket.or_stop(self.states()));
+    fn found(mut self, exhausted: bool, handle: &SearchHandle) -> Found {
+        let (told, states) = (handle.or_stop(self.discoveries()), handle.or_stop(self.states()));
         let exhausted = exhausted && told.is_some() && states.is_some();
         // Findings without a path are not reported.
         let (routes, panic) = told.unwrap_or_else(|| (vec![None; self.properties.len()], None));
-        let is_cut = !exhausted && ticket.cause().is_some();
+        let is_cut = !exhausted && handle.cause().is_some();
         let latest = if is_cut { self.latest() } else { Vec::new() };
         let on_disk = self.visited.bytes_on_disk();
-        let compressed = ticket.storage().compressed && !self.visited.is_on_disk();
+        let compressed = handle.storage().compressed && !self.visited.is_on_disk();
         Found {
             states: states.unwrap_or(self.visited.len()),
             orbits: self.symmetry.map(|_| self.visited.len()),

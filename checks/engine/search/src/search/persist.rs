@@ -6,7 +6,7 @@ use crate::search::Search;
 use crate::step::expand::KINDS;
 use crate::step::lessons::Successors;
 use crate::store::spill::Room;
-use crate::supervisor::{Cause, Ticket};
+use crate::supervisor::{Cause, SearchHandle};
 use crate::threads::Threads;
 
 impl Search<'_> {
@@ -15,18 +15,18 @@ impl Search<'_> {
     pub(crate) fn keep_within_memory(
         &mut self,
         is_through: bool,
-        ticket: &Ticket,
+        handle: &SearchHandle,
     ) -> Result<(), Cause> {
         if !self.visited.is_on_disk() {
-            if !ticket.has_to_spill() {
+            if !handle.has_to_spill() {
                 return Ok(());
             }
             let held = self.visited.bytes();
-            self.visited.spill(&ticket.storage().folder())?;
-            self.room = Some(Room::new(ticket.has_spilled(held)));
+            self.visited.spill(&handle.storage().folder())?;
+            self.room = Some(Room::new(handle.has_spilled(held)));
         }
         let bytes = self.visited.bytes_to_settle();
-        let (resident, is_short) = ticket.resident();
+        let (resident, is_short) = handle.resident();
         let is_full = |room: &mut Room| room.is_full(bytes, resident, is_short);
         if self.room.as_mut().is_some_and(is_full) || is_through {
             self.visited.settle()?;
@@ -36,27 +36,27 @@ impl Search<'_> {
 
     /// Resumes from a checkpoint if requested, and prepares the writing of new ones. `initial` is
     /// the first state.
-    pub(crate) fn begin(&mut self, initial: &[u32], ticket: &Ticket) -> Result<(), Cause> {
-        let Some(plan) = ticket.checkpointing() else { return Ok(()) };
+    pub(crate) fn begin(&mut self, initial: &[u32], handle: &SearchHandle) -> Result<(), Cause> {
+        let Some(plan) = handle.checkpointing() else { return Ok(()) };
         let lock = lock(plan)?;
         let mut successors = Successors::new(self.parts, self.judges);
         let mut generation = 0;
         if plan.resume {
             let head = replay(plan, initial, &mut successors, |batch| {
-                ticket.cause().map_or(Ok(()), Err)?;
-                ticket.visit(batch.ends().len());
+                handle.cause().map_or(Ok(()), Err)?;
+                handle.visit(batch.ends().len());
                 self.visited.add(batch, &Threads::new(1))?;
-                self.keep_within_memory(false, ticket)
+                self.keep_within_memory(false, handle)
             })?;
             self.visited.settle()?;
             generation = head.generation + 1;
-            self.take_up(head.progress, ticket)?;
+            self.take_up(head.progress, handle)?;
         }
         self.checkpoints = Some(Checkpoints::new(plan, lock, generation, initial, successors)?);
         Ok(())
     }
 
-    fn take_up(&mut self, progress: Progress, ticket: &Ticket) -> Result<(), Cause> {
+    fn take_up(&mut self, progress: Progress, handle: &SearchHandle) -> Result<(), Cause> {
         let Progress { states, ref shown, ref counts, .. } = progress;
         let fits = shown.len() == self.properties.len() && counts.len() == KINDS;
         if self.visited.len() != states || !fits {
@@ -68,7 +68,7 @@ impl Search<'_> {
         }
         for (property, state) in self.properties.iter().zip(shown) {
             if state.is_some() && !property.is_witness() {
-                ticket.found_violation();
+                handle.found_violation();
             }
         }
         self.progress = progress;

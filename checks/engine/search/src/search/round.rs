@@ -5,7 +5,7 @@
 use super::worker::{Expand, Worker};
 use crate::store::batch::Batch;
 use crate::store::visited::Visited;
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 use crate::threads::{CHUNK, Threads};
 
 /// The number of states in a single-threaded round. It is small enough that their successors stay
@@ -18,7 +18,7 @@ const SHARED_ROUND: usize = 1 << 14;
 pub(crate) struct Round<'a, W = Worker<'a>> {
     pub(crate) workers: Vec<W>,
     pub(crate) threads: Threads,
-    pub(crate) ticket: &'a Ticket,
+    pub(crate) handle: &'a SearchHandle,
     /// The successors.
     pub(crate) batch: Batch,
 }
@@ -39,15 +39,15 @@ impl<W: Expand> Round<'_, W> {
         end: usize,
         open: u32,
     ) -> Option<Vec<W::Findings>> {
-        let ticket = self.ticket;
-        ticket.or_stop(visited.open(first..end))?;
+        let handle = self.handle;
+        handle.or_stop(visited.open(first..end))?;
         let alone = Threads::new(1);
         let threads = if end - first < 4 * CHUNK { &alone } else { &self.threads };
         let chunks = threads.share(&mut self.workers, first..end, |worker, states| {
-            if ticket.is_stopped() {
+            if handle.is_stopped() {
                 return None;
             }
-            ticket.visit(states.len());
+            handle.visit(states.len());
             Some(worker.expand(visited, states, open))
         })?;
         self.batch.clear();
@@ -57,7 +57,7 @@ impl<W: Expand> Round<'_, W> {
             self.workers[index % threads.count()].recycle(batch);
             findings.push(found);
         }
-        ticket.or_stop(visited.add(&self.batch, threads))?;
+        handle.or_stop(visited.add(&self.batch, threads))?;
         Some(findings)
     }
 }

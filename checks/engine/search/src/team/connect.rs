@@ -14,14 +14,14 @@ use timely::communication::allocator::zero_copy::stream::Stream;
 use super::hello::{Hello, Purpose};
 use super::hosts::Hosts;
 use crate::error::Failure;
-use crate::supervisor::{Cause, Ticket};
+use crate::supervisor::{Cause, SearchHandle};
 
 /// Why a process cannot take part.
 #[derive(Debug)]
 pub(crate) enum JoinError {
     /// An error in this process.
     Failure(Failure),
-    /// The search was stopped before all were connected: the ticket has the cause. If another
+    /// The search was stopped before all were connected: the handle has the cause. If another
     /// process did not connect, the text says why.
     Stopped(Option<String>),
 }
@@ -42,12 +42,12 @@ const GREETING: Duration = Duration::from_secs(5);
 /// The connections of one process to each other one, by [`Purpose`].
 pub(super) type Links = [Vec<Option<TcpStream>>; 2];
 
-/// Connects to all other processes, within the time `within` and until the ticket is stopped.
+/// Connects to all other processes, within the time `within` and until the handle is stopped.
 pub(super) fn connect(
     hello: &Hello,
     hosts: &Hosts,
     within: Duration,
-    ticket: &Ticket,
+    handle: &SearchHandle,
 ) -> Result<Links, JoinError> {
     let own = hosts.address(hello.process);
     let doing = format!("listening at {own}, the address of process {}", hello.process);
@@ -61,11 +61,11 @@ pub(super) fn connect(
         party.answer(&listener)?;
         party.call()?;
         let Some(missing) = party.missing() else { return Ok(party.links) };
-        if ticket.is_stopped() {
+        if handle.is_stopped() {
             return Err(JoinError::Stopped(None));
         }
         if begun.elapsed() >= within {
-            ticket.stop(Cause::Absent(missing as u16));
+            handle.stop(Cause::Absent(missing as u16));
             return Err(JoinError::Stopped(Some(party.absence(missing, within))));
         }
         thread::sleep(PAUSE);

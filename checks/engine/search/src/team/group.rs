@@ -18,7 +18,7 @@ use super::connect::{JoinError, Links, Metered, connect};
 use super::hello::Hello;
 use super::{Part, Team, Watch};
 use crate::error::Failure;
-use crate::supervisor::Ticket;
+use crate::supervisor::SearchHandle;
 
 /// The peers of a shared search.
 pub(crate) struct Group {
@@ -48,10 +48,10 @@ impl Seat {
 
 impl Group {
     /// Waits for all processes.
-    pub(crate) fn gather(team: &Team<'_>, ticket: &Arc<Ticket>) -> Result<Self, JoinError> {
+    pub(crate) fn gather(team: &Team<'_>, handle: &Arc<SearchHandle>) -> Result<Self, JoinError> {
         match team {
             Team::Threads(threads) => {
-                let watch = Watch::begin(0, ticket, Vec::new(), Vec::new(), Duration::ZERO)
+                let watch = Watch::begin(0, handle, Vec::new(), Vec::new(), Duration::ZERO)
                     .map_err(Failure::while_doing("starting a thread"))?;
                 let seats = peers(*threads).into_iter().map(Seat::Alone).collect();
                 Ok(Self { seats, watch, network: None, sent: Arc::default() })
@@ -60,18 +60,22 @@ impl Group {
                 let Part { hosts, process, threads, within } = part;
                 let hello = Hello::new((scenario, put_as), hosts.all(), *threads, *process)
                     .map_err(Failure::while_doing("reading the program"))?;
-                let links = connect(&hello, hosts, *within, ticket)?;
-                let group = Self::over(links, part, ticket);
+                let links = connect(&hello, hosts, *within, handle)?;
+                let group = Self::over(links, part, handle);
                 Ok(group.map_err(Failure::while_doing("setting up connections"))?)
             }
         }
     }
 
-    fn over([data, watched]: Links, part: &Part, ticket: &Arc<Ticket>) -> std::io::Result<Self> {
+    fn over(
+        [data, watched]: Links,
+        part: &Part,
+        handle: &Arc<SearchHandle>,
+    ) -> std::io::Result<Self> {
         let closing = data.iter().flatten().map(TcpStream::try_clone).collect::<Result<_, _>>()?;
         let watched = watched.into_iter().zip(0..);
         let watched = watched.filter_map(|(stream, process)| Some((process, stream?))).collect();
-        let watch = Watch::begin(part.process as u16, ticket, watched, closing, part.within)?;
+        let watch = Watch::begin(part.process as u16, handle, watched, closing, part.within)?;
         let sent = Arc::<AtomicU64>::default();
         let metered =
             |stream: Option<_>| stream.map(|stream| Metered { stream, written: Arc::clone(&sent) });

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use crate::supervisor::{Cause, Ticket};
+use crate::supervisor::{Cause, SearchHandle};
 
 /// The interval of heartbeats, and the silence after which a process is lost.
 const HEARTBEAT: Duration = Duration::from_secs(1);
@@ -44,7 +44,7 @@ enum StatusMessage {
 #[derive(Debug)]
 pub(crate) struct Watch {
     me: u16,
-    ticket: Arc<Ticket>,
+    handle: Arc<SearchHandle>,
     /// A connection to each other process.
     links: Vec<Mutex<TcpStream>>,
     /// Connections to close when a process is lost, so that no thread waits for its data.
@@ -62,7 +62,7 @@ impl Watch {
     /// heartbeat may take `patience`.
     pub(super) fn begin(
         me: u16,
-        ticket: &Arc<Ticket>,
+        handle: &Arc<SearchHandle>,
         links: Vec<(u16, TcpStream)>,
         data: Vec<TcpStream>,
         patience: Duration,
@@ -70,7 +70,7 @@ impl Watch {
         let writers = links.iter().map(|(_, stream)| stream.try_clone().map(Mutex::new));
         let watch = Arc::new(Self {
             me,
-            ticket: Arc::clone(ticket),
+            handle: Arc::clone(handle),
             links: writers.collect::<Result<_, _>>()?,
             data,
             lost: OnceLock::new(),
@@ -138,7 +138,7 @@ impl Watch {
     fn speak(&self) {
         let (mut told, mut last) = (false, None::<Instant>);
         while !self.done.load(Ordering::Relaxed) {
-            if let Some(cause) = self.ticket.cause()
+            if let Some(cause) = self.handle.cause()
                 && !told
             {
                 told = true;
@@ -162,7 +162,7 @@ impl Watch {
             patience = SILENCE;
             match read.map(|_| serde_json::from_slice(&line)) {
                 Ok(Ok(StatusMessage::There)) => {}
-                Ok(Ok(StatusMessage::Stop(cause))) => self.ticket.stop(cause),
+                Ok(Ok(StatusMessage::Stop(cause))) => self.handle.stop(cause),
                 Ok(Ok(StatusMessage::Lost(other))) => {
                     let how = if other == process {
                         format!("process {process} failed")
@@ -190,7 +190,7 @@ impl Watch {
         if self.done.load(Ordering::Relaxed) || self.lost.set((process, how)).is_err() {
             return;
         }
-        self.ticket.stop(Cause::Lost(process));
+        self.handle.stop(Cause::Lost(process));
         self.part(process);
     }
 

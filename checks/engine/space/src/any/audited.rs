@@ -3,7 +3,7 @@
 //! alike. If the audit fails, the search has no result.
 
 use holdfast_cluster::Narrate;
-use holdfast_search::supervisor::Ticket;
+use holdfast_search::supervisor::SearchHandle;
 
 use crate::explore::{Engine, Exploration, Reductions, SearchOptions};
 use crate::model::Cluster;
@@ -13,7 +13,7 @@ use crate::walk::Walked;
 pub(super) fn explored(
     cluster: &Cluster,
     options: SearchOptions<'_>,
-    ticket: &Ticket,
+    handle: &SearchHandle,
     search: impl FnOnce(SearchOptions<'_>) -> Exploration,
 ) -> Exploration {
     let failed = |message| Exploration::failed(cluster, message);
@@ -33,7 +33,7 @@ pub(super) fn explored(
         // The traces are dropped too, because they may join steps of different histories.
         Err(defect) => found = Exploration { states: found.states, ..failed(defect) },
     }
-    Exploration { time: ticket.elapsed(), ..found }
+    Exploration { time: handle.elapsed(), ..found }
 }
 
 /// Audits a black box after random walks have found a trace. If the audit fails, the trace reports

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use holdfast_models::vocabulary::{Key, LogPosition, Operation, Reserved, Value};
 
-use super::{Job, Ticket};
+use super::{Job, JobId};
 use crate::time;
 
 #[derive(Clone, Debug, Default)]
@@ -18,7 +18,7 @@ pub(super) struct Clock {
     is_shared: bool,
     /// The jobs that began before the time was last requested. That time is too old for any other
     /// job.
-    served: BTreeSet<Ticket>,
+    served: BTreeSet<JobId>,
     /// The position of the last request.
     logged_at: Option<LogPosition>,
     /// Whether the next request has to be a deletion, which a full store accepts too.
@@ -49,7 +49,7 @@ impl Clock {
     }
 
     fn serves(&self, batch: &[Job]) -> bool {
-        !self.is_shared || batch.iter().all(|job| self.served.contains(&job.ticket))
+        !self.is_shared || batch.iter().all(|job| self.served.contains(&job.job_id))
     }
 
     /// The operation that makes the leader log its time, if the batch needs that.
@@ -67,7 +67,7 @@ impl Clock {
     }
 
     pub(super) fn on_logged(&mut self, batch: &[Job], position: LogPosition) {
-        self.served = batch.iter().map(|job| job.ticket).collect();
+        self.served = batch.iter().map(|job| job.job_id).collect();
         (self.logged_at, self.is_store_full) = (Some(position), false);
     }
 

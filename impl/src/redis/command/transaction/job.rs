@@ -11,7 +11,7 @@ use crate::redis::command::wait::Updated;
 /// A transaction that has started.
 #[derive(Clone, Debug)]
 pub(crate) struct Job {
-    pub(crate) ticket: Ticket,
+    pub(crate) job_id: JobId,
     pub(crate) transaction: Box<Transaction>,
     /// The session token of its connection.
     pub(crate) seen: Token,
@@ -21,7 +21,7 @@ pub(crate) struct Job {
 
 /// Identifies a job.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Ticket {
+pub(crate) struct JobId {
     pub(crate) connection: u64,
     /// The number of the command within its connection.
     pub(crate) command: u64,

@@ -17,7 +17,7 @@ use holdfast_models::vocabulary::{
 use super::clock::{Clock, Reading};
 use super::run::RunResult;
 use super::turn::Turns;
-use super::{Ended, Job, Manner, Room, Snapshot, Ticket, Watched};
+use super::{Ended, Job, JobId, Manner, Room, Snapshot, Watched};
 use crate::native::{Failure, fits_answer};
 use crate::redis::codec::Response;
 use crate::redis::command::failure::{failed, too_much_named};
@@ -84,7 +84,7 @@ pub(crate) struct Lane {
     /// keys.
     time: Option<Reading>,
     keeps_time: bool,
-    ended: Vec<(Ticket, Ended)>,
+    ended: Vec<(JobId, Ended)>,
 }
 
 /// What the batch waits for.
@@ -117,7 +117,7 @@ impl Lane {
     }
 
     /// The jobs that have left the lane since the last call.
-    pub(crate) fn take_ended(&mut self) -> Vec<(Ticket, Ended)> {
+    pub(crate) fn take_ended(&mut self) -> Vec<(JobId, Ended)> {
         std::mem::take(&mut self.ended)
     }
 
@@ -206,12 +206,12 @@ impl Lane {
         }
     }
 
-    /// Puts the batch back at the front of the queue. Returns the tickets of its jobs.
-    fn requeue(&mut self) -> BTreeSet<Ticket> {
-        let tickets = self.batch.iter().map(|job| job.ticket).collect();
+    /// Puts the batch back at the front of the queue. Returns the job id of its jobs.
+    fn requeue(&mut self) -> BTreeSet<JobId> {
+        let job_ids = self.batch.iter().map(|job| job.job_id).collect();
         self.batch.drain(..).rev().for_each(|job| self.waiting.push_front(job));
         self.responses.clear();
-        tickets
+        job_ids
     }
 
     fn ask(&mut self, phase: Phase, operation: Operation) -> Next {
@@ -333,9 +333,9 @@ impl Lane {
     /// Returns the jobs of the batch that have to leave, so that each runs alone.
     fn disperse(&mut self, leaves: impl Fn(&Job) -> bool) {
         let batch = self.requeue();
-        while let Some(job) = self.waiting.pop_front_if(|job| batch.contains(&job.ticket)) {
+        while let Some(job) = self.waiting.pop_front_if(|job| batch.contains(&job.job_id)) {
             if leaves(&job) {
-                self.give_back_later(job.ticket, Manner::Batched);
+                self.give_back_later(job.job_id, Manner::Batched);
                 self.give_back(job, Manner::Alone);
             } else {
                 self.batch.push(job);
@@ -358,7 +358,7 @@ impl Lane {
             return Some(Next::Run(job.clone(), snapshot));
         }
         let (batch, mut deferred, timer) = (self.requeue(), Vec::new(), Timer::new(BATCH_TIME));
-        while let Some(mut job) = self.waiting.pop_front_if(|job| batch.contains(&job.ticket)) {
+        while let Some(mut job) = self.waiting.pop_front_if(|job| batch.contains(&job.job_id)) {
             let is_over = snapshot.is_full() || timer.is_over();
             let run = if is_over { RunResult::Again } else { job.run_inline(&mut snapshot) };
             deferred.extend(self.on_run(job, run));
@@ -376,18 +376,18 @@ impl Lane {
             }
             RunResult::Incomplete => self.batch.push(job),
             RunResult::Again => {
-                self.give_back_later(job.ticket, Manner::Pipelined);
+                self.give_back_later(job.job_id, Manner::Pipelined);
                 return Some(job);
             }
             RunResult::Slow => {
-                self.give_back_later(job.ticket, Manner::Pipelined);
+                self.give_back_later(job.job_id, Manner::Pipelined);
                 self.give_back(job, Manner::Slow);
             }
             RunResult::Long(length) => {
                 // The later responses are probably long too, and each attempt would read all their
                 // values in vain.
-                self.give_back_later(job.ticket, Manner::Batched);
-                self.ended.push((job.ticket, Ended::Postponed(job.transaction, length)));
+                self.give_back_later(job.job_id, Manner::Batched);
+                self.ended.push((job.job_id, Ended::Postponed(job.transaction, length)));
             }
         }
         None
@@ -453,20 +453,20 @@ impl Lane {
     }
 
     fn answer(&mut self, job: &Job, response: Response, updated: Option<Updated>) {
-        self.ended.push((job.ticket, Ended::Answered(response, self.seen, updated)));
+        self.ended.push((job.job_id, Ended::Answered(response, self.seen, updated)));
     }
 
     fn give_back(&mut self, mut job: Job, manner: Manner) {
         job.transaction.manner = job.transaction.manner.max(manner);
         // The time that a command waits for earlier ones of its connection does not count.
         let deadline = matches!(job.room, Room::Next(_)).then_some(job.deadline);
-        self.ended.push((job.ticket, Ended::Returned(job.transaction, deadline)));
+        self.ended.push((job.job_id, Ended::Returned(job.transaction, deadline)));
     }
 
-    /// Returns the waiting jobs of a ticket's connection, which must not overtake its job.
-    fn give_back_later(&mut self, ticket: Ticket, manner: Manner) {
+    /// Returns the waiting jobs of a job id's connection, which must not overtake its job.
+    fn give_back_later(&mut self, job_id: JobId, manner: Manner) {
         for job in std::mem::take(&mut self.waiting) {
-            if job.ticket.connection == ticket.connection {
+            if job.job_id.connection == job_id.connection {
                 self.give_back(job, manner);
             } else {
                 self.waiting.push_back(job);

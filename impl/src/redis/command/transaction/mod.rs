@@ -17,7 +17,7 @@ use std::sync::atomic::Ordering;
 
 use holdfast_models::vocabulary::{Key, LogPosition, Reserved};
 
-pub(crate) use job::{Ended, Job, Manner, Room, Ticket};
+pub(crate) use job::{Ended, Job, JobId, Manner, Room};
 pub(crate) use lane::{Lane, Next, Ran};
 pub(crate) use snapshot::Snapshot;
 
