@@ -138,7 +138,7 @@ impl<'a> Joined<'a> {
             thousands(share.states),
             thousands(all.states),
             outcome.entry.name,
-            thousands(share.lessons),
+            thousands(share.entries),
             thousands(usize::try_from(share.sent).unwrap_or(usize::MAX)),
         )?;
         Ok(())

@@ -48,7 +48,7 @@ fn assert_same(name: &str, cluster: &AnyCluster, peers: usize, alone: &Explorati
         }
         (end, expected) => panic!("{name} with {peers} peers: {end:?}, and not {expected:?}"),
     }
-    share.lessons
+    share.entries
 }
 
 proptest! {
@@ -64,8 +64,8 @@ proptest! {
     }
 }
 
-/// Scenarios with many lessons, long traces, violated transition properties and unreachable
-/// witnesses.
+/// Scenarios with many dictionary entries, long traces, violated transition properties and
+/// unreachable witnesses.
 const SCENARIOS: [&str; 4] = [
     "every-follower-acknowledges",
     "acknowledgement-from-before-a-restart",
@@ -80,8 +80,8 @@ fn shared_searches_of_scenarios_have_the_same_results() {
         let entry = find(&families, name).expect("the table has it");
         let expected = alone(&entry.cluster, TIME).expect("it is small");
         for peers in [2, 3] {
-            let lessons = assert_same(name, &entry.cluster, peers, &expected);
-            assert!(lessons > 20, "{name}: only {lessons} lessons were learned");
+            let entries = assert_same(name, &entry.cluster, peers, &expected);
+            assert!(entries > 20, "{name}: only {entries} lessons were learned");
         }
     }
 }

@@ -3,8 +3,8 @@
 
 use std::ops::Range;
 
+use crate::step::dictionary::Successors;
 use crate::step::judge::Judges;
-use crate::step::lessons::Successors;
 use crate::step::parts::Parts;
 use crate::store::visited::Visited;
 use crate::supervisor::SearchHandle;

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::tally::Tally;
-use crate::step::lessons::Lesson;
+use crate::step::dictionary::DictionaryEntry;
 use crate::store::bits::ones;
 
 /// A letter from one peer to another, on one level.
@@ -24,11 +24,11 @@ pub(super) enum Content {
     Tally(Tally),
 }
 
-/// States in the sender's numbers, with the lessons that explain them.
+/// States in the sender's numbers, with the dictionary entries that explain them.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct States {
-    /// Lessons, which have to be learned first.
-    pub(super) lessons: Vec<Lesson>,
+    /// Dictionary entries, which have to be learned first.
+    pub(super) entries: Vec<DictionaryEntry>,
     /// For each state: its index among the successors of its parent, doubled, plus one if its
     /// parent differs from that of the state before; then the parent's path, as the length of the
     /// prefix shared with the one before, the length of the rest, and the rest; then the columns
@@ -49,9 +49,9 @@ impl Writer {
         Self { states: States::default(), row: vec![0; columns], parent: Vec::new() }
     }
 
-    /// Adds a lesson that explains later states.
-    pub(super) fn add_lesson(&mut self, lesson: Lesson) {
-        self.states.lessons.push(lesson);
+    /// Adds a dictionary entry that explains later states.
+    pub(super) fn add_entry(&mut self, entry: DictionaryEntry) {
+        self.states.entries.push(entry);
     }
 
     /// Adds a state: the successor with index `ordinal` of the state at the end of `parent`.
@@ -190,7 +190,7 @@ mod tests {
 
         #[test]
         fn arbitrary_data_is_unpacked_or_rejected(packed in prop::collection::vec(any::<u8>(), 0..40)) {
-            let states = States { lessons: Vec::new(), packed };
+            let states = States { entries: Vec::new(), packed };
             let mut reader = Reader::new(&states, 3);
             while let Some(true) = reader.read() {}
         }

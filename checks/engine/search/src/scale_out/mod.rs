@@ -5,7 +5,7 @@
 //! state of each replica. The owner stores the state, evaluates the properties in it, and sends its
 //! successors to their owners. The parts themselves are never sent. Each peer numbers the parts in
 //! its own way, and explains a number to another peer once, before it first uses that number: see
-//! [`lessons`](crate::step::lessons).
+//! [`entries`](crate::step::entries).
 //!
 //! All peers explore the same breadth-first level at the same time, and [`dataflow`] detects when
 //! the level is complete. So each state is found on the same level as in a single process. A state
@@ -15,8 +15,8 @@
 //! rebuilt from its path at the end, so no peer stores parents.
 //!
 //! [`peer`] does the work of one peer, and [`letter`] defines the messages between peers.
-//! [`origins`] finds the example states (lessons) from which a peer learns another peer's numbers,
-//! [`level`] orders the states within a level, and [`tally`] adds up the results.
+//! [`origins`] finds the example states (dictionary entries) from which a peer learns another
+//! peer's numbers, [`level`] orders the states within a level, and [`tally`] adds up the results.
 
 mod dataflow;
 mod letter;
@@ -31,8 +31,8 @@ use std::thread;
 
 use crate::found::{Found, Panic, Route, Row, Then};
 use crate::space::{NewSpace, Space};
+use crate::step::dictionary::Successors;
 use crate::step::judge::Judges;
-use crate::step::lessons::Successors;
 use crate::step::parts::Parts;
 use crate::supervisor::{Cause, SearchHandle};
 use crate::team::{Group, Seat, Share, Watch};
@@ -50,9 +50,9 @@ struct Explored {
     depth: usize,
     /// Whether all reachable states were explored.
     exhausted: bool,
-    /// The number of states that it owns, and of lessons that it learned.
+    /// The number of states that it owns, and of dictionary entries that it learned.
     states: usize,
-    lessons: usize,
+    entries: usize,
 }
 
 /// Explores all reachable states of a model together with the other processes of `group`. Liveness
@@ -85,7 +85,7 @@ pub(crate) fn search(
     let explored = explored.unwrap_or_else(|payload| resume_unwind(payload));
     let share = Share {
         states: explored.iter().map(|peer| peer.states).sum(),
-        lessons: explored.iter().map(|peer| peer.lessons).sum(),
+        entries: explored.iter().map(|peer| peer.entries).sum(),
         sent,
         loss,
     };
@@ -124,7 +124,7 @@ fn explore_levels(
     for level in 0.. {
         let Some(all) = explore_level(level, &mut peer, &mut post, watch, handle) else { return };
         explored.states = peer.tally(handle).states;
-        explored.lessons = peer.lessons_learned;
+        explored.entries = peer.entries_learned;
         let has_ended = all.stopped.is_some() || all.new == 0;
         explored.exhausted = all.stopped.is_none() && all.new == 0;
         explored.depth = if all.new == 0 { explored.depth } else { level as usize };

@@ -1,10 +1,10 @@
 //! Helps the peers of a distributed search to translate each other's numbers for the parts of
 //! states. Each peer numbers the parts, such as a replica's state, in its own way. For each number,
 //! this module records an *origin*, which is a state with a successor that contains the number. A
-//! peer sends the origin and its successors (a lesson) to another peer, which recomputes the
-//! successors to learn what the number refers to.
+//! peer sends the origin and its successors (a dictionary entry) to another peer, which recomputes
+//! the successors to learn what the number refers to.
 
-use crate::step::lessons::{Lesson, LessonSender, Successors};
+use crate::step::dictionary::{DictionaryEntry, DictionarySender, Successors};
 use crate::store::cache::entry;
 
 /// For each number, a state with a successor that has this number. The numbers of that state were
@@ -47,13 +47,13 @@ impl Origins {
         }
     }
 
-    /// Adds all lessons to `teller` that explain `row`.
+    /// Adds all dictionary entries to `teller` that explain `row`.
     pub(super) fn explain(
         &self,
         row: &[u32],
-        teller: &mut LessonSender,
+        teller: &mut DictionarySender,
         successors: &mut Successors<'_>,
-        mut told: impl FnMut(Lesson),
+        mut told: impl FnMut(DictionaryEntry),
     ) {
         let mut unclear = vec![row.to_vec()];
         while let Some(row) = unclear.last() {

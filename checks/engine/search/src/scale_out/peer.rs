@@ -9,8 +9,8 @@ use super::origins::Origins;
 use super::partition::Partition;
 use super::tally::{Decided, Tally};
 use crate::search::worker::Recent;
+use crate::step::dictionary::{DictionarySender, Learner, ModelMismatch, Successors};
 use crate::step::judge::{Findings, Judges};
-use crate::step::lessons::{Learner, LessonSender, ModelMismatch, Successors};
 use crate::step::parts::Parts;
 use crate::store::batch::{Batch, Expanded};
 use crate::store::bits::ones;
@@ -34,9 +34,9 @@ pub(super) struct Peer<'a> {
     parts: Parts<'a>,
     judges: &'a Judges<'a>,
     me: usize,
-    /// Computes successors, both of this peer's states and for lessons.
+    /// Computes successors, both of this peer's states and for dictionary entries.
     successors: Successors<'a>,
-    lessons: Successors<'a>,
+    entries: Successors<'a>,
     partition: Partition,
     origins: Origins,
     /// The state shared with each other peer. The entry for itself is unused.
@@ -58,12 +58,12 @@ pub(super) struct Peer<'a> {
     /// This peer's findings and step counts, and why no more states can be added. [`Self::tally`]
     /// computes the other fields.
     results: Tally,
-    pub(super) lessons_learned: usize,
+    pub(super) entries_learned: usize,
 }
 
 /// The state shared with another peer.
 struct Other {
-    teller: LessonSender,
+    teller: DictionarySender,
     learner: Learner,
     writer: Writer,
 }
@@ -76,7 +76,7 @@ impl<'a> Peer<'a> {
         let mut partition = Partition::new(peers, initial.len());
         let owns_initial = partition.owner(parts, &initial) == me;
         let other = |_| Other {
-            teller: LessonSender::new(&initial),
+            teller: DictionarySender::new(&initial),
             learner: Learner::new(&initial, &initial).expect("a row is the same as itself"),
             writer: Writer::new(initial.len()),
         };
@@ -90,7 +90,7 @@ impl<'a> Peer<'a> {
             judges,
             me,
             successors: Successors::new(parts, judges),
-            lessons: Successors::new(parts, judges),
+            entries: Successors::new(parts, judges),
             partition,
             origins: Origins::new(&initial),
             others: (0..peers).map(other).collect(),
@@ -106,7 +106,7 @@ impl<'a> Peer<'a> {
             judged: Cache::new(1 << 15),
             open: judges.all(),
             results: Tally { decided, ..Tally::default() },
-            lessons_learned: 0,
+            entries_learned: 0,
         }
     }
 
@@ -150,10 +150,10 @@ impl<'a> Peer<'a> {
 
     /// Adds a state to the letter for another peer.
     fn write(&mut self, to: usize, parent: &[u16], ordinal: u16, row: &[u32]) {
-        let Self { others, origins, lessons, .. } = self;
+        let Self { others, origins, entries, .. } = self;
         let Other { teller, writer, .. } = &mut others[to];
         if !teller.has_told(row) {
-            origins.explain(row, teller, lessons, |lesson| writer.add_lesson(lesson));
+            origins.explain(row, teller, entries, |entry| writer.add_entry(entry));
         }
         writer.add(parent, ordinal, row);
     }
@@ -169,12 +169,12 @@ impl<'a> Peer<'a> {
 
     /// Reads the states of the next level from another peer's letter.
     pub(super) fn read(&mut self, from: usize, states: &States) -> Result<(), ModelMismatch> {
-        for lesson in &states.lessons {
-            let Self { others, origins, lessons, .. } = self;
+        for entry in &states.entries {
+            let Self { others, origins, entries, .. } = self;
             let note = |row: &[u32], next: &[u32]| origins.note(row, next);
-            others[from].learner.learn(lesson, lessons, note)?;
+            others[from].learner.learn(entry, entries, note)?;
         }
-        self.lessons_learned += states.lessons.len();
+        self.entries_learned += states.entries.len();
         let mut reader = Reader::new(states, self.parts.columns());
         let mut row = vec![0; self.parts.columns()];
         while reader.read().ok_or(ModelMismatch::Torn)? {

@@ -1,8 +1,8 @@
 //! Writes checkpoints, from which another process can continue a search.
 //!
 //! A checkpoint is a folder. Its data files contain all states, each encoded as a row of ids, and
-//! the bits that encode their parents. They also contain example states (lessons), from which
-//! another process learns to translate the ids into its own (see [`crate::step::lessons`]). A
+//! the bits that encode their parents. They also contain example states (dictionary entries), from
+//! which another process learns to translate the ids into its own (see [`crate::step::entries`]). A
 //! *head* file contains the remaining results, and the valid length of each data file.
 //!
 //! A checkpoint's data files are append-only. The head file is replaced atomically after they have
@@ -16,7 +16,7 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use crate::step::lessons::{LessonSender, Successors};
+use crate::step::dictionary::{DictionarySender, Successors};
 use crate::storage::Checkpointing;
 use crate::store::block::{BLOCK, Block};
 use crate::store::disk::encoded;
@@ -94,7 +94,7 @@ pub(crate) struct Checkpoints<'a> {
     _lock: File,
     generation: u64,
     files: [Writer; 3],
-    teller: LessonSender,
+    teller: DictionarySender,
     successors: Successors<'a>,
     /// The number of states and of parent bits in the files.
     states: usize,
@@ -119,7 +119,7 @@ impl<'a> Checkpoints<'a> {
             _lock: lock,
             generation,
             files: [create(0)?, create(1)?, create(2)?],
-            teller: LessonSender::new(initial),
+            teller: DictionarySender::new(initial),
             successors,
             states: 0,
             bits: 0,
@@ -147,15 +147,15 @@ impl<'a> Checkpoints<'a> {
             }
         }
         self.states = progress.states;
-        let [states, family, lessons] = &mut self.files;
-        let lens = [states.sync()?, family.sync()?, lessons.sync()?];
+        let [states, family, entries] = &mut self.files;
+        let lens = [states.sync()?, family.sync()?, entries.sync()?];
         let (of, generation) = (self.plan.of.clone(), self.generation);
         self.replace_head(&Head { of, generation, lens, progress })?;
         self.last = Instant::now();
         Ok(())
     }
 
-    /// Writes parent bits, and a lesson for each row with new numbers.
+    /// Writes parent bits, and a dictionary entry for each row with new numbers.
     fn explain(&mut self, visited: &mut Visited) -> Result<(), Cause> {
         let columns = visited.columns();
         let (mut row, mut parent) = (vec![0; columns], vec![0; columns]);
@@ -175,8 +175,8 @@ impl<'a> Checkpoints<'a> {
                 child += 1;
                 if !self.teller.has_told(&row) {
                     visited.fetch(self.expanded, &mut parent)?;
-                    let lesson = self.teller.tell(&parent, &mut self.successors);
-                    let numbers = lesson.of.iter().chain(&lesson.successors);
+                    let entry = self.teller.tell(&parent, &mut self.successors);
+                    let numbers = entry.of.iter().chain(&entry.successors);
                     let bytes: Vec<_> = numbers.flat_map(|number| number.to_le_bytes()).collect();
                     self.files[2].append(&bytes)?;
                 }

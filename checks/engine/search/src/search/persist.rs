@@ -3,8 +3,8 @@
 use super::checkpoint::{Checkpoints, Progress, lock};
 use super::resume::replay;
 use crate::search::Search;
+use crate::step::dictionary::Successors;
 use crate::step::expand::KINDS;
-use crate::step::lessons::Successors;
 use crate::store::spill::Room;
 use crate::supervisor::{Cause, SearchHandle};
 use crate::threads::Threads;

@@ -3,7 +3,7 @@
 //! in their original order.
 
 use super::checkpoint::{Head, file};
-use crate::step::lessons::{Learner, Lesson, Successors};
+use crate::step::dictionary::{DictionaryEntry, Learner, Successors};
 use crate::storage::Checkpointing;
 use crate::store::batch::Batch;
 use crate::store::block::Block;
@@ -36,16 +36,16 @@ pub(crate) fn replay(
     let first = states.next()?.ok_or_else(|| states.file.says("there are no states"))?;
     let mut learner =
         Learner::new(&first, initial).map_err(|why| states.file.says(other_model(&why)))?;
-    let mut lessons = reader(2)?;
-    while let Some(lesson) = lessons.next()? {
-        let mut numbers = numbers(&lesson);
+    let mut entries = reader(2)?;
+    while let Some(entry) = entries.next()? {
+        let mut numbers = numbers(&entry);
         if numbers.len() < columns {
-            return Err(lessons.says("no lesson"));
+            return Err(entries.says("no lesson"));
         }
         let of = numbers.drain(..columns).collect();
-        let lesson = Lesson { of, successors: numbers };
-        let learned = learner.learn(&lesson, successors, |_, _| {});
-        learned.map_err(|why| lessons.says(other_model(&why)))?;
+        let entry = DictionaryEntry { of, successors: numbers };
+        let learned = learner.learn(&entry, successors, |_, _| {});
+        learned.map_err(|why| entries.says(other_model(&why)))?;
     }
     let mut family = reader(1)?;
     let mut batch = Batch::new(columns);

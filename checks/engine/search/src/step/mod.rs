@@ -5,6 +5,6 @@ pub(crate) mod effects;
 pub(crate) mod expand;
 pub(crate) mod judge;
 pub(crate) mod known;
-pub(crate) mod lessons;
+pub(crate) mod dictionary;
 pub(crate) mod parts;
 pub(crate) mod taken;

@@ -17,8 +17,8 @@ use std::collections::BTreeSet;
 
 use super::orbit::Representatives;
 use super::renamed::Symmetry;
+use crate::step::dictionary::Successors;
 use crate::step::judge::Judges;
-use crate::step::lessons::Successors;
 use crate::step::parts::Parts;
 use crate::store::cache::entry;
 

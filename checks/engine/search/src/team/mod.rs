@@ -43,9 +43,9 @@ pub struct Part {
 pub struct Share {
     /// The number of states that this process owns.
     pub states: usize,
-    /// The number of lessons received. A lesson is an example state from which a process learns a
-    /// peer's ids.
-    pub lessons: usize,
+    /// The number of dictionary entries received. A dictionary entry is an example state from which
+    /// a process learns a peer's ids.
+    pub entries: usize,
     /// The number of bytes that it sent to other processes.
     pub sent: u64,
     /// How another process was lost, if one was.

@@ -3,7 +3,7 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use super::{Learner, Lesson, LessonSender, ModelMismatch, Successors};
+use super::{DictionaryEntry, DictionarySender, Learner, ModelMismatch, Successors};
 use crate::space::Space;
 use crate::step::judge::Judges;
 use crate::step::parts::Parts;
@@ -41,15 +41,15 @@ fn rows_are_translated_between_runs_with_different_numbers() {
         let told = reached(&initial[0], &mut successors[0], false);
         let own = reached(&initial[1], &mut successors[1], true);
 
-        let mut teller = LessonSender::new(&initial[0]);
+        let mut teller = DictionarySender::new(&initial[0]);
         let mut learner = Learner::new(&initial[0], &initial[1]).expect("one model");
-        let (mut lessons, mut renumbered) = (0, 0);
+        let (mut entries, mut renumbered) = (0, 0);
         let mut understood = HashSet::new();
         for (row, parent) in &told {
             if !teller.has_told(row) {
-                let lesson = teller.tell(parent, &mut successors[0]);
-                learner.learn(&lesson, &mut successors[1], |_, _| {}).expect("one model");
-                lessons += 1;
+                let entry = teller.tell(parent, &mut successors[0]);
+                learner.learn(&entry, &mut successors[1], |_, _| {}).expect("one model");
+                entries += 1;
             }
             let mut translated = row.clone();
             learner.translate(&mut translated).expect("all was told");
@@ -59,7 +59,7 @@ fn rows_are_translated_between_runs_with_different_numbers() {
         }
         assert_eq!(understood, own.into_iter().map(|(row, _)| row).collect());
         assert!(renumbered > 20, "{counters} counters: the two runs number alike");
-        assert!(lessons < told.len() / 2, "{lessons} lessons for {} states", told.len());
+        assert!(entries < told.len() / 2, "{entries} lessons for {} states", told.len());
     }
 }
 
@@ -70,27 +70,27 @@ fn lessons_of_another_model_are_rejected() {
     let judges = Judges::new(parts);
     let mut successors = Successors::new(parts, &judges);
     let initial = ring.initial();
-    let lesson = LessonSender::new(&initial).tell(&initial, &mut successors);
-    let (columns, count) = (initial.len(), lesson.successors.len() / initial.len());
+    let entry = DictionarySender::new(&initial).tell(&initial, &mut successors);
+    let (columns, count) = (initial.len(), entry.successors.len() / initial.len());
     assert!(count > 1);
-    let mut learn = |change: fn(&mut Lesson, usize)| {
-        let mut lesson = lesson.clone();
-        change(&mut lesson, columns);
+    let mut learn = |change: fn(&mut DictionaryEntry, usize)| {
+        let mut entry = entry.clone();
+        change(&mut entry, columns);
         let mut learner = Learner::new(&initial, &initial)?;
-        learner.learn(&lesson, &mut successors, |_, _| {})
+        learner.learn(&entry, &mut successors, |_, _| {})
     };
     assert_eq!(learn(|_, _| {}), Ok(()));
-    let fewer = learn(|lesson, columns| lesson.successors.truncate(columns));
+    let fewer = learn(|entry, columns| entry.successors.truncate(columns));
     assert_eq!(fewer, Err(ModelMismatch::Successors { told: 1, own: count }));
-    let torn = learn(|lesson, _| lesson.successors.truncate(lesson.successors.len() - 1));
+    let torn = learn(|entry, _| entry.successors.truncate(entry.successors.len() - 1));
     assert_eq!(torn, Err(ModelMismatch::Columns { told: columns - 1, own: columns }));
-    let broken = learn(|lesson, columns| lesson.successors[columns - 1] ^= 1);
+    let broken = learn(|entry, columns| entry.successors[columns - 1] ^= 1);
     assert_eq!(broken, Err(ModelMismatch::Broken { told: 1, own: 0 }));
-    let unheard_of = learn(|lesson, _| lesson.of[0] = 77);
+    let unheard_of = learn(|entry, _| entry.of[0] = 77);
     assert_eq!(unheard_of, Err(ModelMismatch::NeverTold { column: 0, id: 77 }));
-    let merged = learn(|lesson, columns| {
-        let last = lesson.successors.len() - columns;
-        lesson.successors.copy_within(..columns, last);
+    let merged = learn(|entry, columns| {
+        let last = entry.successors.len() - columns;
+        entry.successors.copy_within(..columns, last);
     });
     assert!(matches!(merged, Err(ModelMismatch::Parts { .. })), "{merged:?}");
     let longer = Learner::new(&[&initial[..], &[0]].concat(), &initial).err();

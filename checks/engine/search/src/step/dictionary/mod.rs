@@ -4,14 +4,14 @@
 //!
 //! The number of a part depends on which thread met it first, so it differs between runs, and the
 //! parts themselves are never serialized. But in every run of the same model, a state has the same
-//! successors in the same order. A *lesson* uses this fact. It consists of a state and all its
-//! successors, each written as the sender's numbers for its parts.
+//! successors in the same order. A *dictionary entry* uses this fact. It consists of a state and
+//! all its successors, each written as the sender's numbers for its parts.
 //!
-//! If the receiver of a lesson can already translate the state, it computes the successors itself.
-//! It learns the remaining numbers by comparing its list of successors with the sender's. Both
-//! sides know the initial state, and every other number first appears in a successor of a state
-//! whose numbers are known. So lessons can explain all numbers. If the two lists do not match, the
-//! sender and the receiver have different models.
+//! If the receiver of a dictionary entry can already translate the state, it computes the
+//! successors itself. It learns the remaining numbers by comparing its list of successors with the
+//! sender's. Both sides know the initial state, and every other number first appears in a successor
+//! of a state whose numbers are known. So dictionary entries can explain all numbers. If the two
+//! lists do not match, the sender and the receiver have different models.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -27,7 +27,7 @@ use crate::store::bits::Bits;
 
 /// A state with its successors, in the sender's numbers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Lesson {
+pub(crate) struct DictionaryEntry {
     /// The row of the state.
     pub(crate) of: Vec<u32>,
     /// The rows of its successors in order, one after the other.
@@ -60,12 +60,12 @@ impl<'a> Successors<'a> {
 }
 
 /// The sender's record of numbers that a receiver knows.
-pub(crate) struct LessonSender {
+pub(crate) struct DictionarySender {
     /// The numbers in each column that are explained.
     told: Box<[Bits]>,
 }
 
-impl LessonSender {
+impl DictionarySender {
     /// A record for a receiver that knows the initial state.
     pub(crate) fn new(initial: &[u32]) -> Self {
         let columns = initial.len() - 1;
@@ -85,15 +85,15 @@ impl LessonSender {
         ids.enumerate().find(|(column, id)| !self.told[*column].contains(*id as usize))
     }
 
-    /// The lesson about the successors of `row`. The receiver has to understand `row`.
-    pub(crate) fn tell(&mut self, row: &[u32], successors: &mut Successors<'_>) -> Lesson {
+    /// The dictionary entry about the successors of `row`. The receiver has to understand `row`.
+    pub(crate) fn tell(&mut self, row: &[u32], successors: &mut Successors<'_>) -> DictionaryEntry {
         debug_assert!(self.has_told(row), "who is told what follows a state knows the state");
-        let mut lesson = Lesson { of: row.to_vec(), successors: Vec::new() };
+        let mut entry = DictionaryEntry { of: row.to_vec(), successors: Vec::new() };
         for next in successors.of(row).rows() {
             self.note(next);
-            lesson.successors.extend_from_slice(next);
+            entry.successors.extend_from_slice(next);
         }
-        lesson
+        entry
     }
 
     fn note(&mut self, row: &[u32]) {
@@ -121,20 +121,20 @@ impl Learner {
         Ok(learner)
     }
 
-    /// Learns the numbers in `lesson`, and passes its state to `note` with each successor, in this
+    /// Learns the numbers in `entry`, and passes its state to `note` with each successor, in this
     /// run's numbers.
     ///
     /// # Errors
     /// If the sender explores another model. Some numbers may have been learned then.
     pub(crate) fn learn(
         &mut self,
-        lesson: &Lesson,
+        entry: &DictionaryEntry,
         successors: &mut Successors<'_>,
         mut note: impl FnMut(&[u32], &[u32]),
     ) -> Result<(), ModelMismatch> {
-        let mut row = lesson.of.clone();
+        let mut row = entry.of.clone();
         self.translate(&mut row)?;
-        let (theirs, own) = (lesson.successors.chunks(row.len()), successors.of(&row));
+        let (theirs, own) = (entry.successors.chunks(row.len()), successors.of(&row));
         own.rows().for_each(|next| note(&row, next));
         if theirs.len() != own.len() {
             return Err(ModelMismatch::Successors { told: theirs.len(), own: own.len() });
@@ -195,7 +195,7 @@ pub(crate) enum ModelMismatch {
     Parts { column: usize },
     /// A step violates other properties.
     Broken { told: u32, own: u32 },
-    /// A row was sent before the lesson about its numbers.
+    /// A row was sent before the dictionary entry about its numbers.
     NeverTold { column: usize, id: u32 },
     /// The data cannot be decoded.
     #[cfg(feature = "scale-out")]
