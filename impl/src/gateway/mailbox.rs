@@ -12,7 +12,7 @@ use crate::redis::command::{Inspection, Ran};
 use crate::submission::{Announcer, Submitter};
 
 /// A message from the driver's thread to the gateway's.
-pub(super) enum Letter {
+pub(super) enum Notification {
     /// The answer to an operation of a connection.
     Answer(ClientId, Reply, Option<Found>),
     /// The answer to an operation of a native client at this address, and whether that was an
@@ -74,7 +74,7 @@ pub(super) struct Mailbox {
 
 #[derive(Default)]
 struct Inside {
-    letters: Vec<Letter>,
+    notifications: Vec<Notification>,
     /// Whether the gateway has been woken for the queued messages.
     is_announced: bool,
 }
@@ -96,8 +96,8 @@ impl Mailbox {
         self.inside.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn put(&self, letter: Letter) {
-        self.inside().letters.push(letter);
+    pub(super) fn put(&self, notification: Notification) {
+        self.inside().notifications.push(notification);
         if !self.submitter.is_announcing() {
             self.announce();
         }
@@ -105,21 +105,21 @@ impl Mailbox {
 
     /// Queues a message and wakes the gateway at once. Threads other than the driver use this,
     /// since an idle driver would not wake it.
-    pub(super) fn put_now(&self, letter: Letter) {
-        self.inside().letters.push(letter);
+    pub(super) fn put_now(&self, notification: Notification) {
+        self.inside().notifications.push(notification);
         self.announce();
     }
 
     /// Wakes the gateway if there are new messages.
     pub(super) fn announce(&self) {
         let mut inside = self.inside();
-        if !inside.letters.is_empty() && !std::mem::replace(&mut inside.is_announced, true) {
+        if !inside.notifications.is_empty() && !std::mem::replace(&mut inside.is_announced, true) {
             drop(inside);
             (self.wake)();
         }
     }
 
-    pub(super) fn take(&self) -> Vec<Letter> {
-        std::mem::take(&mut *self.inside()).letters
+    pub(super) fn take(&self) -> Vec<Notification> {
+        std::mem::take(&mut *self.inside()).notifications
     }
 }

@@ -12,7 +12,7 @@ use holdfast_models::vocabulary::{Author, ClientId, Outcome, Refusal, ReplicaId,
 use super::Config;
 use super::clients::{ClientIds, gateway_of};
 use super::counters::{Counter, Counters};
-use super::mailbox::{Letter, Mailbox};
+use super::mailbox::{Mailbox, Notification};
 use super::seals::Seals;
 use crate::access::{Guard, is_near};
 use crate::bounds::is_given_out;
@@ -249,8 +249,9 @@ impl Native {
         }
         let (id, is_update) = (request.id, request.operation.is_update());
         let mailbox = Arc::clone(&self.mailbox);
-        let answer =
-            Box::new(move |reply, _| mailbox.put(Letter::Native(from, client, reply, is_update)));
+        let answer = Box::new(move |reply, _| {
+            mailbox.put(Notification::Native(from, client, reply, is_update))
+        });
         if self.submitter.submit(Submission { client, request, after, answer }).is_err() {
             let busy = Body::Busy { from: self.me, client, request: id };
             self.send(from, gateway_of(client), &busy);

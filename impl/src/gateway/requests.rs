@@ -22,7 +22,7 @@ use super::admission::Admission;
 use super::chains::Chains;
 use super::clients::ClientIds;
 use super::counters::{Counter, Counters};
-use super::mailbox::{Letter, Mailbox};
+use super::mailbox::{Mailbox, Notification};
 use super::native::Native;
 use super::shared_reads::SharedReads;
 use super::wanted::{Finished, Owner, Wanted, changes};
@@ -384,7 +384,7 @@ impl Requests {
         self.counters.count(Counter::AskedHere);
         let mailbox = Arc::clone(&self.mailbox);
         let answer =
-            Box::new(move |reply, found| mailbox.put(Letter::Answer(client, reply, found)));
+            Box::new(move |reply, found| mailbox.put(Notification::Answer(client, reply, found)));
         let submission = Submission { client, request: pending.request.clone(), after, answer };
         match self.submitter.submit_one_of_several(submission) {
             Ok(()) => {

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use holdfast_models::multi_leader::home_region::Record;
 use holdfast_models::vocabulary::{Key, Map, Refusal, Token};
 
-use super::mailbox::{Letter, Looking, Mailbox, Written};
+use super::mailbox::{Looking, Mailbox, Notification, Written};
 use crate::hosted::{Contents, Facts, Listed, RegionFacts};
 use crate::native::Failure;
 use crate::redis::command::{Cursors, Plan, failed};
@@ -27,7 +27,7 @@ struct Asking(Arc<Mailbox>, Option<Looking>);
 impl Asking {
     fn answer(&mut self, store: Option<Listed>) {
         if let Some(looking) = self.1.take() {
-            self.0.put(Letter::Store(looking, store));
+            self.0.put(Notification::Store(looking, store));
         }
     }
 }

@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use super::budget::Budget;
 use super::connection::Connection;
 use super::counters::{Counter, Counters};
-use super::mailbox::{Letter, Looking, Mailbox};
+use super::mailbox::{Looking, Mailbox, Notification};
 use super::native::{Datagrams, Native};
 use super::requests::Requests;
 use super::wanted::{Finished, Owner};
@@ -130,10 +130,10 @@ impl<S: Read + Write> Server<S> {
         let me = submitter.status().replica;
         let coordination = config.service.coordination;
         let shared = || (submitter.clone(), Arc::clone(&mailbox), Arc::clone(&counters));
-        let (to, letters, counts) = shared();
-        let native = Native::new(me, native, (coordination, &config), to, letters, counts);
-        let (to, letters, counts) = shared();
-        let requests = Requests::new(me, &config, to, letters, counts);
+        let (to, notifications, counts) = shared();
+        let native = Native::new(me, native, (coordination, &config), to, notifications, counts);
+        let (to, notifications, counts) = shared();
+        let requests = Requests::new(me, &config, to, notifications, counts);
         let budget = Budget::new(config.unread);
         let work = Work::new(config, submitter, mailbox, counters, native, requests, port)?;
         Ok(Self {
@@ -167,7 +167,7 @@ impl<S: Read + Write> Server<S> {
         self.has_dismissed_all &= self.work.is_cut_off();
         self.work.counters.set_open(self.connections.len());
         self.look_at_users(now);
-        self.on_letters(now);
+        self.on_notifications(now);
         self.read_stores(now);
         if self.has_datagrams {
             self.on_datagrams(now);
@@ -300,19 +300,19 @@ impl<S: Read + Write> Server<S> {
         }
     }
 
-    fn on_letters(&mut self, now: Instant) {
-        for letter in self.work.mailbox.take() {
-            match letter {
-                Letter::Answer(client, reply, found) => {
+    fn on_notifications(&mut self, now: Instant) {
+        for notification in self.work.mailbox.take() {
+            match notification {
+                Notification::Answer(client, reply, found) => {
                     self.work.on_own_answer(client, (reply, found), now)
                 }
-                Letter::Native(to, client, reply, is_update) => {
+                Notification::Native(to, client, reply, is_update) => {
                     self.work.native.answer(to, client, reply, is_update);
                 }
-                Letter::Stray(client, reply) => self.work.on_stray(client, reply, now),
-                Letter::Store(looking, store) => self.stores.push_back((looking, store)),
-                Letter::Scanned(scan) => self.work.on_scanned(scan, now),
-                Letter::Ran(lane, ran) => self.work.lanes.on_ran(lane, *ran, now),
+                Notification::Stray(client, reply) => self.work.on_stray(client, reply, now),
+                Notification::Store(looking, store) => self.stores.push_back((looking, store)),
+                Notification::Scanned(scan) => self.work.on_scanned(scan, now),
+                Notification::Ran(lane, ran) => self.work.lanes.on_ran(lane, *ran, now),
             }
         }
     }

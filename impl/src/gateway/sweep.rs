@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::{Key, LogPosition, Operation};
 
-use super::mailbox::{Letter, Mailbox, Scan};
+use super::mailbox::{Mailbox, Notification, Scan};
 use crate::hosted::Contents;
 use crate::redis::command::clocks;
 use crate::submission::Submitter;
@@ -110,7 +110,7 @@ impl Sweep {
             (Arc::downgrade(mailbox), self.cursor.clone(), leads.then_some(self.batch));
         let scan = move |store| {
             if let Some(mailbox) = mailbox.upgrade() {
-                mailbox.put(Letter::Scanned(scan(&store, cursor.as_ref(), batch)));
+                mailbox.put(Notification::Scanned(scan(&store, cursor.as_ref(), batch)));
             }
         };
         // If the node is busy, the scan is retried.

@@ -18,7 +18,7 @@ use super::clients::ClientIds;
 use super::connection::Connection;
 use super::counters::{Counter, Counters};
 use super::lanes::Lanes;
-use super::mailbox::{Letter, Looking, Mailbox, Scan};
+use super::mailbox::{Looking, Mailbox, Notification, Scan};
 use super::native::Native;
 use super::pipeline::{Place, ReadOrder, Start};
 use super::requests::Requests;
@@ -76,15 +76,15 @@ impl Work {
         let first = u64::from(status.replica.0) << 48 | (status.boot & 0xFFFF) << 32;
         let started = time::now();
         // Weak, since the mailbox holds the submitter.
-        let letters = Arc::downgrade(&mailbox);
+        let notifications = Arc::downgrade(&mailbox);
         submitter.forward_by(Box::new(move |client, reply| {
-            if let Some(letters) = letters.upgrade() {
-                letters.put(Letter::Stray(client, reply));
+            if let Some(notifications) = notifications.upgrade() {
+                notifications.put(Notification::Stray(client, reply));
             }
         }));
         let claimant = (config.expiry == Expiry::Possible).then_some(status.replica);
-        let letters = Arc::clone(&mailbox);
-        let report = move |lane, ran| letters.put_now(Letter::Ran(lane, Box::new(ran)));
+        let notifications = Arc::clone(&mailbox);
+        let report = move |lane, ran| notifications.put_now(Notification::Ran(lane, Box::new(ran)));
         Ok(Self {
             scripts: Scripts::default(),
             lanes: Lanes::new(claimant, Arc::new(report)),

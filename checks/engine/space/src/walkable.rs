@@ -7,7 +7,7 @@ use holdfast_cluster::{Address, NetworkKind, Shared};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_search::space::Judged;
 use holdfast_search::tables::{Conditions, Tables};
-use holdfast_search::walk::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
+use holdfast_search::walk::{Medium, Message, Nature, Offer, Properties, Reacted, Terrain};
 use rustc_hash::FxBuildHasher;
 
 use crate::action::{conditions_of, envelope, next_state, of_part, possible, price_of, replica_of};
@@ -24,9 +24,9 @@ impl Terrain for Parts {
         }
     }
 
-    fn start(&self) -> (Vec<u32>, Vec<Letter>) {
+    fn start(&self) -> (Vec<u32>, Vec<Message>) {
         let mut state = self.cluster.initial_state();
-        let mail = self.letters(&state, None);
+        let mail = self.messages(&state, None);
         state.network.forget(|envelope| matches!(envelope.to, Address::Replica(_)));
         (self.split(&state), mail)
     }
@@ -44,12 +44,12 @@ impl Terrain for Parts {
         self.offers(me, self.node_alone(me, self.tables.node(me, node)), false)
     }
 
-    fn letter_offers(&self, letter: Letter, node: u32) -> Vec<Offer> {
-        let me = usize::from(letter.to);
+    fn message_offers(&self, message: Message, node: u32) -> Vec<Offer> {
+        let me = usize::from(message.to);
         let mut state = self.node_alone(me, self.tables.node(me, node));
         state
             .network
-            .send(self.cluster.environment.network, self.parcels.get(letter.envelope).clone());
+            .send(self.cluster.environment.network, self.parcels.get(message.envelope).clone());
         let losses = self.losses(&state.network).into_iter().map(|it| self.offer_loss(it));
         self.offers(me, state, true).into_iter().chain(losses).collect()
     }
@@ -71,7 +71,7 @@ impl Terrain for Parts {
         let after = next_state(&self.cluster, before, action)?;
         Some(Reacted {
             part: self.front_of(&after),
-            mail: self.letters(&after, None),
+            mail: self.messages(&after, None),
             charge: Tables::NO_CHARGE,
             closes: false,
             counts_if_new: matches!(action, Action::Retry { .. }),
@@ -89,7 +89,7 @@ impl Terrain for Parts {
         let place = self.places.intern(after.places[me].clone().into());
         Some(Reacted {
             part: self.node(me, place, node.inbox),
-            mail: self.letters(&after, Some(me)),
+            mail: self.messages(&after, Some(me)),
             charge: self.charges.intern(Charge::of(price_of(&self.cluster, action), &after)),
             closes: self.takes_inbox_down(action),
             counts_if_new: false,
@@ -150,20 +150,20 @@ impl Parts {
     }
 
     /// The messages in `state` to replicas, without those that `sender` has received.
-    fn letters(&self, state: &State, sender: Option<usize>) -> Vec<Letter> {
-        let letter = |sent: &Shared<Envelope>| {
+    fn messages(&self, state: &State, sender: Option<usize>) -> Vec<Message> {
+        let message = |sent: &Shared<Envelope>| {
             let Address::Replica(to) = sent.to else { return None };
             let from = match sent.from {
                 Address::Replica(replica) => replica.0,
                 Address::Client(client) => 32 + client.0 as u8,
             };
-            (Some(sent.to) != sender.map(address) || sent.is_notice()).then(|| Letter {
+            (Some(sent.to) != sender.map(address) || sent.is_notice()).then(|| Message {
                 envelope: self.parcels.intern(vec![sent.clone()]),
                 from,
                 to: to.0,
             })
         };
-        state.network.iter().filter_map(letter).collect()
+        state.network.iter().filter_map(message).collect()
     }
 }
 

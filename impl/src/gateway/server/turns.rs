@@ -158,7 +158,7 @@ impl<S: Read + Write> Server<S> {
         let stops_at = self.stops_at.unwrap_or_else(|| self.take_no_more(now));
         if has_driver_ended && self.connections.is_empty() {
             // The driver's last answers may have come since the mailbox was last read.
-            self.on_letters(now);
+            self.on_notifications(now);
             return true;
         }
         if now < stops_at {

@@ -1,5 +1,5 @@
 //! The dataflow that connects the peers of a distributed search. It delivers their messages (called
-//! letters), and detects that a level of the breadth-first search is complete when no letter of
+//! messages), and detects that a level of the breadth-first search is complete when no message of
 //! that level is still in flight.
 
 use std::cell::RefCell;
@@ -15,7 +15,7 @@ use timely::dataflow::operators::generic::Operator;
 use timely::dataflow::{InputHandleVec, ProbeHandle};
 use timely::worker::Worker;
 
-use super::letter::Letter;
+use super::message::Message;
 
 /// How long an idle peer waits before it checks for other events.
 const WAIT: Duration = Duration::from_millis(20);
@@ -23,8 +23,8 @@ const WAIT: Duration = Duration::from_millis(20);
 /// A peer's end of the dataflow. The dataflow's timestamps are the levels of the search.
 pub(super) struct Endpoint {
     worker: Worker,
-    outbox: InputHandleVec<u64, Letter>,
-    inbox: Rc<RefCell<Vec<Letter>>>,
+    outbox: InputHandleVec<u64, Message>,
+    inbox: Rc<RefCell<Vec<Message>>>,
     delivered: ProbeHandle<u64>,
 }
 
@@ -35,13 +35,13 @@ impl Endpoint {
         let inbox = Rc::new(RefCell::new(Vec::new()));
         let received = Rc::clone(&inbox);
         let delivered = worker.dataflow(|scope| {
-            let letters = scope.input_from(&mut outbox);
-            let receiver = Exchange::new(|letter: &Letter| u64::from(letter.to));
-            letters
+            let messages = scope.input_from(&mut outbox);
+            let receiver = Exchange::new(|message: &Message| u64::from(message.to));
+            messages
                 .unary::<CapacityContainerBuilder<Vec<()>>, _, _, _>(receiver, "deliver", |_, _| {
                     move |input, _| {
-                        input.for_each(|_, letters| {
-                            received.borrow_mut().append(letters);
+                        input.for_each(|_, messages| {
+                            received.borrow_mut().append(messages);
                         });
                     }
                 })
@@ -59,29 +59,29 @@ impl Endpoint {
         self.worker.peers()
     }
 
-    pub(super) fn send(&mut self, letter: Letter) {
-        self.outbox.send(letter);
+    pub(super) fn send(&mut self, message: Message) {
+        self.outbox.send(message);
     }
 
-    /// Sends queued letters, and returns those of `level` that have arrived.
-    pub(super) fn exchange(&mut self, level: u64) -> Vec<Letter> {
+    /// Sends queued messages, and returns those of `level` that have arrived.
+    pub(super) fn exchange(&mut self, level: u64) -> Vec<Message> {
         self.outbox.flush();
         self.worker.step();
         self.arrived(level)
     }
 
     /// Like `exchange`, but waits briefly if there is no work.
-    pub(super) fn wait(&mut self, level: u64) -> Vec<Letter> {
+    pub(super) fn wait(&mut self, level: u64) -> Vec<Message> {
         self.worker.step_or_park(Some(WAIT));
         self.arrived(level)
     }
 
-    /// Declares that this peer sends no more letters on `level`.
+    /// Declares that this peer sends no more messages on `level`.
     pub(super) fn end(&mut self, level: u64) {
         self.outbox.advance_to(level + 1);
     }
 
-    /// Whether all peers have finished sending on `level`, and all letters have arrived.
+    /// Whether all peers have finished sending on `level`, and all messages have arrived.
     pub(super) fn is_complete(&self, level: u64) -> bool {
         !self.delivered.less_equal(&level)
     }
@@ -96,8 +96,8 @@ impl Endpoint {
         }
     }
 
-    /// A faster peer may have sent letters of the next level.
-    fn arrived(&self, level: u64) -> Vec<Letter> {
-        self.inbox.borrow_mut().extract_if(.., |letter| letter.level == level).collect()
+    /// A faster peer may have sent messages of the next level.
+    fn arrived(&self, level: u64) -> Vec<Message> {
+        self.inbox.borrow_mut().extract_if(.., |message| message.level == level).collect()
     }
 }

@@ -14,12 +14,12 @@
 //! order, so both kinds of search find the same first violations with the same traces. A trace is
 //! rebuilt from its path at the end, so no peer stores parents.
 //!
-//! [`peer`] does the work of one peer, and [`letter`] defines the messages between peers.
+//! [`peer`] does the work of one peer, and [`message`] defines the messages between peers.
 //! [`origins`] finds the example states (dictionary entries) from which a peer learns another
 //! peer's numbers, [`level`] orders the states within a level, and [`tally`] adds up the results.
 
 mod dataflow;
-mod letter;
+mod message;
 mod level;
 mod origins;
 mod partition;
@@ -37,7 +37,7 @@ use crate::step::parts::Parts;
 use crate::supervisor::{Cause, SearchHandle};
 use crate::team::{Group, Seat, Share, Watch};
 use dataflow::Endpoint;
-use letter::{Content, Letter};
+use message::{Content, Message};
 use peer::Peer;
 use tally::{Tally, Way};
 
@@ -150,15 +150,15 @@ fn explore_level(
     handle: &SearchHandle,
 ) -> Option<Tally> {
     let from = post.me() as u32;
-    let letter = |to: usize, content| Letter { level, from, to: to as u32, content };
+    let message = |to: usize, content| Message { level, from, to: to as u32, content };
     // All peers have to get the same tally, even if this one is stopped meanwhile.
     let tally = peer.tally(handle);
     for to in 0..post.peers() {
-        post.send(letter(to, Content::Tally(tally.clone())));
+        post.send(message(to, Content::Tally(tally.clone())));
     }
     let mut tallies = vec![None; post.peers()];
-    let mut receive = |peer: &mut Peer<'_>, letters: Vec<Letter>| {
-        for Letter { from, content, .. } in letters {
+    let mut receive = |peer: &mut Peer<'_>, messages: Vec<Message>| {
+        for Message { from, content, .. } in messages {
             match content {
                 Content::Tally(tally) => tallies[from as usize] = Some(tally),
                 // A stopped peer accepts no more states.
@@ -176,7 +176,7 @@ fn explore_level(
     while has_more && !handle.is_stopped() && !watch.is_broken() {
         has_more = peer.expand(handle);
         for (to, states) in peer.take_letters(!has_more) {
-            post.send(letter(to, Content::States(states)));
+            post.send(message(to, Content::States(states)));
         }
         receive(peer, post.exchange(level));
     }

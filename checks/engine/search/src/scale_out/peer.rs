@@ -3,8 +3,8 @@
 
 use std::mem::replace;
 
-use super::letter::{Reader, States, Writer};
 use super::level::Level;
+use super::message::{Reader, States, Writer};
 use super::origins::Origins;
 use super::partition::Partition;
 use super::tally::{Decided, Tally};
@@ -24,8 +24,8 @@ use crate::threads::Threads;
 /// visited set.
 const SLICE: usize = 512;
 
-/// The length in bytes from which a letter is sent.
-const LETTER: usize = 1 << 15;
+/// The length in bytes from which a message is sent.
+const MESSAGE: usize = 1 << 15;
 
 /// The number of recent rows that each peer remembers, so that it does not send them again.
 const RECENT: usize = 1 << 16;
@@ -148,7 +148,7 @@ impl<'a> Peer<'a> {
         self.successors.batch = batch;
     }
 
-    /// Adds a state to the letter for another peer.
+    /// Adds a state to the message for another peer.
     fn write(&mut self, to: usize, parent: &[u16], ordinal: u16, row: &[u32]) {
         let Self { others, origins, entries, .. } = self;
         let Other { teller, writer, .. } = &mut others[to];
@@ -158,16 +158,16 @@ impl<'a> Peer<'a> {
         writer.add(parent, ordinal, row);
     }
 
-    /// The letters to send with their receivers: the long ones, or all.
+    /// The messages to send with their receivers: the long ones, or all.
     pub(super) fn take_letters(&mut self, all: bool) -> impl Iterator<Item = (usize, States)> {
-        let is_due = move |writer: &Writer| all || writer.len() >= LETTER;
+        let is_due = move |writer: &Writer| all || writer.len() >= MESSAGE;
         let others = self.others.iter_mut().enumerate();
         others
             .filter(move |(_, other)| is_due(&other.writer))
             .filter_map(|(to, other)| Some((to, other.writer.take()?)))
     }
 
-    /// Reads the states of the next level from another peer's letter.
+    /// Reads the states of the next level from another peer's message.
     pub(super) fn read(&mut self, from: usize, states: &States) -> Result<(), ModelMismatch> {
         for entry in &states.entries {
             let Self { others, origins, entries, .. } = self;

@@ -29,7 +29,7 @@ pub(crate) struct Expander<'a> {
     /// The step to each successor.
     pub(crate) taken: Vec<Taken>,
     /// The successors whose steps send messages, each with those messages.
-    letters: Vec<(u32, Letter)>,
+    messages: Vec<(u32, Message)>,
     /// Successors after a clock tick, with the clocks.
     ticks: Vec<(u32, u32)>,
     /// Successors whose steps charge the front, with the charges.
@@ -51,7 +51,7 @@ pub(crate) struct Expander<'a> {
 }
 
 /// Messages that a step sends to one replica.
-struct Letter {
+struct Message {
     parcel: u32,
     to: u8,
     /// Whether the step only counts if there are new messages.
@@ -67,7 +67,7 @@ impl<'a> Expander<'a> {
             effects: Effects::new(parts),
             possible: Vec::new(),
             taken: Vec::new(),
-            letters: Vec::new(),
+            messages: Vec::new(),
             ticks: Vec::new(),
             charges: Vec::new(),
             panics: Vec::new(),
@@ -166,7 +166,7 @@ impl<'a> Expander<'a> {
         front: KnownFront<'a>,
         batch: &mut Batch,
     ) {
-        let Self { parts, known, possible, taken, letters, ticks, charges, tick_kind, .. } = self;
+        let Self { parts, known, possible, taken, messages, ticks, charges, tick_kind, .. } = self;
         let replicas = width::<N>(parts.columns()) - 2;
         for (at, step) in (taken.len() as u32..).zip(possible) {
             let (owner, which) = unpacked(*step);
@@ -176,7 +176,7 @@ impl<'a> Expander<'a> {
                 let step = known.step(which);
                 (next[owner], next[replicas + 1]) = (step.node, step.broken);
                 for (to, parcel) in known.mail(step) {
-                    letters.push((at, Letter { parcel: *parcel, to: *to, counts_if_new: false }));
+                    messages.push((at, Message { parcel: *parcel, to: *to, counts_if_new: false }));
                 }
                 if step.charge != Tables::NO_CHARGE {
                     charges.push((at, step.charge));
@@ -186,7 +186,7 @@ impl<'a> Expander<'a> {
                 let step = &front.steps[which as usize];
                 next[replicas] = step.front;
                 if let Some((to, parcel)) = step.mail {
-                    letters.push((at, Letter { parcel, to, counts_if_new: step.counts_if_new }));
+                    messages.push((at, Message { parcel, to, counts_if_new: step.counts_if_new }));
                 }
                 taken.push(Taken::by_front(parent, step));
             } else {
@@ -203,8 +203,8 @@ impl<'a> Expander<'a> {
     /// Lets the sent messages arrive.
     #[inline(always)]
     fn deliver<const N: usize>(&mut self, rows: &[u32], batch: &mut Batch) {
-        let Self { parts, effects, taken, letters, panics, is_merging, .. } = self;
-        each(letters, panics, |at, Letter { parcel, to, counts_if_new }| {
+        let Self { parts, effects, taken, messages, panics, is_merging, .. } = self;
+        each(messages, panics, |at, Message { parcel, to, counts_if_new }| {
             let row = batch.row_mut::<N>(at);
             let node = row[usize::from(*to)];
             let (arrived, breaks) = effects.arrive(*to, node, *parcel);

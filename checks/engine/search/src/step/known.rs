@@ -45,7 +45,7 @@ pub(crate) struct Move {
     pub(crate) gate: Gate,
     pub(crate) kind: u8,
     /// The number of its messages, doubled, plus one if it is a fault.
-    letters_and_fault: u8,
+    messages_and_fault: u8,
 }
 
 #[derive(Clone, Copy)]
@@ -63,7 +63,7 @@ const UNKNOWN: KnownNode = KnownNode { first: u32::MAX, end: 0, place: 0, is_dow
 impl Move {
     #[inline]
     pub(crate) const fn is_fault(&self) -> bool {
-        self.letters_and_fault & 1 != 0
+        self.messages_and_fault & 1 != 0
     }
 }
 
@@ -109,7 +109,7 @@ impl<'a> Known<'a> {
     #[inline]
     pub(crate) fn mail(&self, step: &Move) -> &[(u8, u32)] {
         let first = step.mail as usize;
-        &self.mail[first..first + usize::from(step.letters_and_fault >> 1)]
+        &self.mail[first..first + usize::from(step.messages_and_fault >> 1)]
     }
 
     #[cold]
@@ -131,7 +131,7 @@ impl<'a> Known<'a> {
                 conditions,
                 gate: parts.space.gate(reaction.action),
                 kind,
-                letters_and_fault: (reaction.mail.len() as u8) << 1 | u8::from(is_fault),
+                messages_and_fault: (reaction.mail.len() as u8) << 1 | u8::from(is_fault),
             });
             mail.extend_from_slice(&reaction.mail);
         }

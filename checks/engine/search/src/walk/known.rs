@@ -7,7 +7,7 @@ use std::sync::Arc;
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
-use super::walkable::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
+use super::walkable::{Medium, Message, Nature, Offer, Properties, Reacted, Terrain};
 use crate::space::{PropertyKind, Seen};
 use crate::tables::{Conditions, Front, Gate, Tables};
 
@@ -28,12 +28,12 @@ pub(super) struct Known<'a> {
     pub(super) looks_at_rest: bool,
     /// The properties of steps.
     pub(super) of_steps: Properties,
-    start: Option<(Vec<u32>, Vec<Letter>)>,
+    start: Option<(Vec<u32>, Vec<Message>)>,
     fronts: Table<u32, Front>,
     front_offers: Table<u32, Vec<Offer>>,
     own_offers: Table<(usize, u32), Vec<Offer>>,
-    /// By letter, whether its receiver runs, and whether it waits behind another one.
-    letter_offers: Table<(Letter, bool, bool), Vec<Offer>>,
+    /// By message, whether its receiver runs, and whether it waits behind another one.
+    message_offers: Table<(Message, bool, bool), Vec<Offer>>,
     natures: Table<u32, Nature>,
     replies: Table<u32, Option<Offer>>,
     running: Table<(usize, u32), bool>,
@@ -70,7 +70,7 @@ impl<'a> Known<'a> {
             fronts: Table::default(),
             front_offers: Table::default(),
             own_offers: Table::default(),
-            letter_offers: Table::default(),
+            message_offers: Table::default(),
             natures: Table::default(),
             replies: Table::default(),
             running: Table::default(),
@@ -91,7 +91,7 @@ impl<'a> Known<'a> {
         self.reacted.len() + self.charged.len() + self.judged.len() / 8
     }
 
-    pub(super) fn start(&mut self) -> (Vec<u32>, Vec<Letter>) {
+    pub(super) fn start(&mut self) -> (Vec<u32>, Vec<Message>) {
         self.start.get_or_insert_with(|| self.terrain.start()).clone()
     }
 
@@ -134,11 +134,11 @@ impl<'a> Known<'a> {
         self.terrain.gate(offer.action)
     }
 
-    /// A letter that `waits` behind another one on its link can only be lost.
-    pub(super) fn letter_offers(&mut self, letter: Letter, node: u32, waits: bool) -> &[Offer] {
-        let runs = self.runs(letter.to.into(), node);
-        remembered::<_, Vec<_>>(&mut self.letter_offers, (letter, runs, waits), || {
-            let mut offers = self.terrain.letter_offers(letter, node);
+    /// A message that `waits` behind another one on its link can only be lost.
+    pub(super) fn message_offers(&mut self, message: Message, node: u32, waits: bool) -> &[Offer] {
+        let runs = self.runs(message.to.into(), node);
+        remembered::<_, Vec<_>>(&mut self.message_offers, (message, runs, waits), || {
+            let mut offers = self.terrain.message_offers(message, node);
             offers.retain(|offer| !waits || offer.is_loss);
             offers
         })

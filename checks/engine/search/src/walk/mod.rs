@@ -17,7 +17,7 @@ mod walkable;
 
 pub use guided::{Guide, Strategy};
 pub use random::Random;
-pub use walkable::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
+pub use walkable::{Medium, Message, Nature, Offer, Properties, Reacted, Terrain};
 
 use std::sync::Arc;
 
@@ -37,7 +37,7 @@ pub struct Walker<'a> {
     /// The nodes, the front, and the properties that the last step has violated.
     row: Vec<u32>,
     /// The messages in flight to replicas, in the order of sending.
-    in_flight: Vec<Letter>,
+    in_flight: Vec<Message>,
     choices: Vec<Choice>,
 }
 
@@ -137,11 +137,14 @@ impl<'a> Walker<'a> {
         };
         offer(known.front_offers(row[replicas]), By::Front);
         let mut links = [0_u64; 16];
-        for (at, letter) in in_flight.iter().enumerate() {
-            let (to, link) = (usize::from(letter.to), 1 << letter.from);
+        for (at, message) in in_flight.iter().enumerate() {
+            let (to, link) = (usize::from(message.to), 1 << message.from);
             let waits = known.medium == Medium::Ordered && links[to] & link != 0;
             links[to] |= link;
-            offer(known.letter_offers(*letter, row[to], waits), By::Replica(letter.to, Some(at)));
+            offer(
+                known.message_offers(*message, row[to], waits),
+                By::Replica(message.to, Some(at)),
+            );
         }
         for (me, node) in row[..replicas].iter().enumerate() {
             offer(known.own_offers(me, *node), By::Replica(me as u8, None));
@@ -241,7 +244,7 @@ impl<'a> Walker<'a> {
         let Reacted { part, charge, .. } = *self.known.reaction(reaction);
         let after = if matches!(by, By::Front) { part } else { self.known.charge(front, charge) };
         let Reacted { mail, counts_if_new, .. } = self.known.reaction(reaction);
-        let is_news = mail.iter().any(|letter| self.is_new(*letter));
+        let is_news = mail.iter().any(|message| self.is_new(*message));
         let is_taken =
             matches!(by, By::Replica(_, Some(at)) if offer.is_loss || self.arrives_once(at));
         let is_wrong = self.known.marks(reaction) & !self.row[self.replicas() + 1] != 0;
@@ -254,12 +257,12 @@ impl<'a> Walker<'a> {
         self.known.medium != Medium::Duplicating || self.in_flight[at].is_to_itself()
     }
 
-    fn is_new(&self, letter: Letter) -> bool {
-        let is_there = match letter.is_to_itself() {
-            true => self.in_flight.iter().any(|it| it.shares_link(letter)),
-            false => self.known.medium == Medium::Duplicating && self.in_flight.contains(&letter),
+    fn is_new(&self, message: Message) -> bool {
+        let is_there = match message.is_to_itself() {
+            true => self.in_flight.iter().any(|it| it.shares_link(message)),
+            false => self.known.medium == Medium::Duplicating && self.in_flight.contains(&message),
         };
-        let to = usize::from(letter.to);
+        let to = usize::from(message.to);
         !is_there && !self.known.terrain.is_gone(to, self.row[to])
     }
 
@@ -271,7 +274,7 @@ impl<'a> Walker<'a> {
                 if offer.is_loss && !matches!(self.known.gate(&offer), Gate::WhileDown(_)) =>
             {
                 let lost = self.in_flight[at];
-                self.in_flight.retain(|letter| *letter != lost);
+                self.in_flight.retain(|message| *message != lost);
             }
             By::Replica(_, Some(at)) if offer.is_loss || self.arrives_once(at) => {
                 _ = self.in_flight.remove(at)
@@ -291,9 +294,9 @@ impl<'a> Walker<'a> {
                 self.in_flight
                     .retain(|it| it.to != me || !(closes || is_down && it.is_to_itself()));
             }
-            for letter in &self.known.reaction(reaction).mail {
-                if self.is_new(*letter) {
-                    self.in_flight.push(*letter);
+            for message in &self.known.reaction(reaction).mail {
+                if self.is_new(*message) {
+                    self.in_flight.push(*message);
                 }
             }
         }

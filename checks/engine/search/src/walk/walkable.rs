@@ -10,7 +10,7 @@ pub trait Terrain: Space + Send {
     fn medium(&self) -> Medium;
 
     /// The row of the initial state, and the messages in flight to its replicas.
-    fn start(&self) -> (Vec<u32>, Vec<Letter>);
+    fn start(&self) -> (Vec<u32>, Vec<Message>);
 
     /// The steps of a front, without ticks.
     fn front_offers(&self, front: u32) -> Vec<Offer>;
@@ -18,8 +18,8 @@ pub trait Terrain: Space + Send {
     /// The steps of a node of replica `me` that take no message.
     fn own_offers(&self, me: usize, node: u32) -> Vec<Offer>;
 
-    /// The steps that take `letter`. They depend on its receiver's `node` only by whether it runs.
-    fn letter_offers(&self, letter: Letter, node: u32) -> Vec<Offer>;
+    /// The steps that take `message`. They depend on its receiver's `node` only by whether it runs.
+    fn message_offers(&self, message: Message, node: u32) -> Vec<Offer>;
 
     /// Whether the replica of a node runs.
     fn runs(&self, me: usize, node: u32) -> bool;
@@ -80,7 +80,7 @@ pub enum Medium {
 
 /// A message to a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Letter {
+pub struct Message {
     /// The id of its envelope.
     pub envelope: u32,
     /// A number for its sender, below 64.
@@ -89,7 +89,7 @@ pub struct Letter {
     pub to: u8,
 }
 
-impl Letter {
+impl Message {
     /// Whether a replica has sent it to itself. On every medium, such a message arrives once unless
     /// the replica goes down, and a replica has at most one in flight.
     pub(super) const fn is_to_itself(self) -> bool {
@@ -127,7 +127,7 @@ pub struct Reacted {
     /// The node or front afterwards.
     pub part: u32,
     /// The messages to replicas, in order.
-    pub mail: Vec<Letter>,
+    pub mail: Vec<Message>,
     /// The id of a node's effect on the front.
     pub charge: u32,
     /// Whether the messages in flight to the node are lost.

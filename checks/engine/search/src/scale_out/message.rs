@@ -1,4 +1,4 @@
-//! The messages (called letters) that the peers of a distributed search exchange, and the encoding
+//! The messages that the peers of a distributed search exchange, and the encoding
 //! of states in them.
 
 use serde::{Deserialize, Serialize};
@@ -7,9 +7,9 @@ use super::tally::Tally;
 use crate::step::dictionary::DictionaryEntry;
 use crate::store::bits::ones;
 
-/// A letter from one peer to another, on one level.
+/// A message from one peer to another, on one level.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct Letter {
+pub(super) struct Message {
     pub(super) level: u64,
     pub(super) from: u32,
     pub(super) to: u32,
@@ -36,7 +36,7 @@ pub(super) struct States {
     packed: Vec<u8>,
 }
 
-/// A packer of states for consecutive letters.
+/// A packer of states for consecutive messages.
 pub(super) struct Writer {
     states: States,
     /// The last state, and the path to its parent.
@@ -177,9 +177,9 @@ mod tests {
             for (parent, ordinal, row) in &states {
                 writer.add(parent, *ordinal, row);
             }
-            let letter = writer.take().expect("something was written");
+            let message = writer.take().expect("something was written");
             prop_assert!(writer.take().is_none());
-            let mut reader = Reader::new(&letter, 5);
+            let mut reader = Reader::new(&message, 5);
             for (parent, ordinal, row) in &states {
                 prop_assert_eq!(reader.read(), Some(true));
                 prop_assert_eq!(&reader.row, row);
