@@ -92,7 +92,7 @@ fn a_property_has_the_same_statement_in_all_scenarios_of_a_family() {
         for statement in listed.chain(claimed) {
             assert!(is_kebab_case(statement.name), "{}", statement.name);
             assert!(statement.sentence.ends_with('.'), "{}", statement.sentence);
-            // Convergence has a form for every fair schedule, and one for the calm period.
+            // Convergence has a form for every fair schedule, and one for the fault-free period.
             let form =
                 (statement.name == "replicas-converge").then_some(statement.kind.is_safety());
             assert_eq!(*known.entry((statement.name, form)).or_insert(statement), statement);

@@ -20,7 +20,7 @@ fn all_designs_face_the_same_faults_with_all_their_safeguards() {
     for trial in TRIALS.iter().map(|it| it.name) {
         let of =
             |name| find(&families, &format!("design-{name}-{trial}")).expect("it is a scenario");
-        // Where convergence is checked in the calm period, retransmission happens there.
+        // Where convergence is checked in the fault-free period, retransmission happens there.
         let conditions = |name| (of(name).environment.with_repeats(0), of(name).clients);
         for design in &designs {
             let mut expected = conditions("majority");

@@ -2,8 +2,8 @@
 //! commands mean the same by their names.
 
 use holdfast_check::explore::{End, SearchOptions};
-use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::designs::A_WRITE;
+use holdfast_cluster::fault_free::Recovering;
 use holdfast_cluster::invariants::Replicated;
 use holdfast_cluster::script::{client, one_of};
 use holdfast_cluster::{

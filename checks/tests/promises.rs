@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_cluster::calm::SURVIVORS_SERVE;
+use holdfast_cluster::fault_free::SURVIVORS_SERVE;
 use holdfast_cluster::script::{client, delete, read, write};
 use holdfast_cluster::{
     Client, Conditions, Crash, Environment, Property, Stage, Verdict, preparation,

@@ -184,8 +184,8 @@ pub mod vocabulary {
 pub mod prelude {
     pub use holdfast_check::own::Own;
     pub use holdfast_cluster::Verdict::{Holds, Reached, Unreachable, Violated};
-    pub use holdfast_cluster::calm::Recovering;
     pub use holdfast_cluster::consistency::{Guarantee, Specification};
+    pub use holdfast_cluster::fault_free::Recovering;
     pub use holdfast_cluster::invariants::Replicated;
     pub use holdfast_cluster::script::{add, call, client, read, write, write_anywhere};
     pub use holdfast_cluster::{

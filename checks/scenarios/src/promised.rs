@@ -1,10 +1,10 @@
 //! Decides whether a property is guaranteed under the settings and faults of a scenario, for any
 //! protocol.
 
-use holdfast_cluster::calm::{FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER};
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::definition::AnyDefinition;
 use holdfast_cluster::erased::Erased;
+use holdfast_cluster::fault_free::{FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER};
 use holdfast_cluster::{Conditions, Judge, Property, Workload};
 use holdfast_contract::protocol::{Effects, Protocol};
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};

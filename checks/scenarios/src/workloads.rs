@@ -32,7 +32,7 @@ pub use scope::Depth;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Faults {
     /// Nothing, and each link delivers in order.
-    Calm,
+    None,
     /// Replica 1 takes over.
     Failover,
     /// Replica 0 crashes, and restarts.
@@ -42,11 +42,11 @@ enum Faults {
 }
 
 impl Faults {
-    const ALL: [Self; 4] = [Self::Calm, Self::Failover, Self::Crash, Self::Unordered];
+    const ALL: [Self; 4] = [Self::None, Self::Failover, Self::Crash, Self::Unordered];
 
     const fn name(self) -> &'static str {
         match self {
-            Self::Calm => "calm",
+            Self::None => "calm",
             Self::Failover => "failover",
             Self::Crash => "crash",
             Self::Unordered => "unordered",
@@ -105,7 +105,7 @@ impl Workloads {
     fn environment(&self, (definition, protocol): Configured<'_>) -> Environment {
         let ordered = Environment { forgets: true, ..Environment::CALM.in_order() };
         match self.faults {
-            Faults::Calm => ordered,
+            Faults::None => ordered,
             Faults::Crash => {
                 let spared = ReplicaSet::first(protocol.replicas()).without(ReplicaId(0));
                 Environment { spared, ..ordered.with_crashes(1) }

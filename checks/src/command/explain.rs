@@ -148,12 +148,13 @@ fn film(
     entry: &AnyScenario,
     last: &Statement,
     trace: &Trace,
-    has_calm_period: bool,
+    has_fault_free_period: bool,
 ) -> Option<Film> {
     let case = with_losses(entry);
     let property = case.statements().position(|it| it.name == last.name)?;
     let searched = case.cluster.film(&trace.path)?;
-    let mut film = searched.finished(property).filter(|_| has_calm_period).unwrap_or(searched);
+    let mut film =
+        searched.finished(property).filter(|_| has_fault_free_period).unwrap_or(searched);
     film.story = trace.story.clone();
     Some(film)
 }

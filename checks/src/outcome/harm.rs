@@ -23,7 +23,7 @@ pub(crate) struct Harm {
 impl Harm {
     /// The nearest harm after the violation of a lemma in `case`, if the bounded search finds one.
     pub(crate) fn after(case: &AnyScenario, lemma: &Judged) -> Option<Self> {
-        let is_unfinished = |it: &&Trace| it.story.calm_period().is_none();
+        let is_unfinished = |it: &&Trace| it.story.fault_free_period().is_none();
         let Trace { path, .. } = lemma.trace.as_ref().filter(is_unfinished)?;
         let case = with_losses(case);
         let is_harm = |statement: &Statement| is_harm(&case, statement);

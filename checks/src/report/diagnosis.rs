@@ -153,7 +153,7 @@ impl<'a> Diagnosed<'a> {
         if !steps.is_empty() {
             text.line(2, "One round that brings no progress, without repeated steps:");
         } else if !stuck.is_empty()
-            && self.difference.trace.is_none_or(|it| it.story.calm_period().is_none())
+            && self.difference.trace.is_none_or(|it| it.story.fault_free_period().is_none())
         {
             text.line(2, "No replica has a step left that could bring progress.");
         }

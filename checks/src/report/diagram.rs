@@ -27,7 +27,7 @@ pub(crate) fn draw(story: &Story, width: usize, finding: &str) -> String {
             (Some(arrow), _) => canvas.arrival(story, step, moment, arrow),
             (None, Some(_)) if story.is_drawn_on_arrival(step) && moment.changes.is_empty() => {}
             (None, Some(place)) => canvas.event(story, step, moment, place),
-            (None, None) if story.calm_period() == Some(step) => canvas.divider(step, moment),
+            (None, None) if story.fault_free_period() == Some(step) => canvas.divider(step, moment),
             (None, None) => canvas.everywhere(step, &moment.headline),
         }
     }

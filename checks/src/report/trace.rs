@@ -66,10 +66,10 @@ fn signed(trace: &Trace, first: usize, sign: &str) -> String {
     out
 }
 
-/// The headline of the step `index` as a divider, if a calm period begins there.
+/// The headline of the step `index` as a divider, if a fault-free period begins there.
 fn divider(trace: &Trace, index: usize) -> Option<String> {
     let headline = &trace.story.moments[index].headline;
-    (trace.story.calm_period() == Some(index)).then(|| format!("──── {headline} ────"))
+    (trace.story.fault_free_period() == Some(index)).then(|| format!("──── {headline} ────"))
 }
 
 /// The steps in lines of `width` characters, with changed states but without sent messages. Long

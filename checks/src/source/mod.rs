@@ -13,9 +13,9 @@ pub use row::row;
 #[must_use]
 pub fn environment(environment: &Environment) -> Source {
     let faults = source(&environment.faults).over(&source(&FaultBudget::NONE), "FaultBudget::NONE");
-    let calm =
+    let fault_free =
         source(&Environment::CALM).with("faults", Source::Text("FaultBudget::NONE".to_owned()));
-    source(environment).with("faults", faults).over(&calm, "Environment::CALM")
+    source(environment).with("faults", faults).over(&fault_free, "Environment::CALM")
 }
 
 /// The expression for `clients`, written with the functions of `holdfast_cluster::script`.

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use holdfast_check::explore::{Cause, End, Engine, Exploration, SearchOptions, Sought};
-use holdfast_models::cluster::calm::Recovering;
+use holdfast_models::cluster::fault_free::Recovering;
 use holdfast_models::cluster::script::{call, client, write};
 use holdfast_models::cluster::{
     Ask, Client, Cluster, Directive, Environment, Handled, Property, Stage, View, demand,

@@ -159,19 +159,19 @@ fn a_symmetry_that_the_scenario_itself_contradicts_is_refused() {
         cluster.environment = Environment { symmetry, ..environment };
         cluster.symmetries().expect_err("it is none")
     };
-    let calm = Environment::CALM;
+    let fault_free = Environment::CALM;
     let one = ReplicaSet::of(&[1]);
     let cases = [
-        (declared(&[0, 1], false, calm), "no renaming of clients makes up for that"),
-        (declared(&[1], true, calm), "nothing is interchangeable"),
-        (declared(&[1, 3], false, calm), "of 3 replicas"),
-        (declared(&[1, 2], false, Environment { suspecting: one, ..calm }), "who suspects"),
-        (declared(&[1, 2], false, Environment { down: one, ..calm }), "who is down"),
+        (declared(&[0, 1], false, fault_free), "no renaming of clients makes up for that"),
+        (declared(&[1], true, fault_free), "nothing is interchangeable"),
+        (declared(&[1, 3], false, fault_free), "of 3 replicas"),
+        (declared(&[1, 2], false, Environment { suspecting: one, ..fault_free }), "who suspects"),
+        (declared(&[1, 2], false, Environment { down: one, ..fault_free }), "who is down"),
         (
             declared(
                 &[1, 2],
                 false,
-                Environment { crash_points: CrashPoints::BetweenEffects, ..calm },
+                Environment { crash_points: CrashPoints::BetweenEffects, ..fault_free },
             ),
             "a crash within a step",
         ),
@@ -182,7 +182,7 @@ fn a_symmetry_that_the_scenario_itself_contradicts_is_refused() {
     let mut first = cluster("majority-down-read");
     first.environment = Environment {
         symmetry: Symmetry { replicas: ReplicaSet::first(3), clients: false },
-        ..calm
+        ..fault_free
     };
     let said = first.symmetries().expect_err("one of them leads");
     assert!(said.contains("they start differently"), "{said}");

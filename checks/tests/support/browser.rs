@@ -220,7 +220,7 @@ impl Browser {
             before.lines().next().expect("a line")
         };
         let beyond = served.path.len() - 1 - steps;
-        // The steps of a calm period may follow those of the search.
+        // The steps of a fault-free period may follow those of the search.
         self.click("#steps button", &format!("(text) => parseInt(text) == {}", steps - 1));
         self.shows(&row, &format!("✓ {property}"));
 

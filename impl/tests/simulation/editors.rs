@@ -127,9 +127,9 @@ fn run(plan: &Plan<Convergent>) -> Result<(), String> {
     });
     let mut meant = Intentions::default();
     while world.now < world.began + TROUBLE * 8 {
-        world.is_calm = world.now > world.began + TROUBLE;
+        world.is_fault_free = world.now > world.began + TROUBLE;
         for author in &mut authors {
-            if !world.is_calm && random.per_mille(60) {
+            if !world.is_fault_free && random.per_mille(60) {
                 author.edit(&mut meant, random);
             }
             author.go_on(&world, random)?;
@@ -138,7 +138,7 @@ fn run(plan: &Plan<Convergent>) -> Result<(), String> {
         world.violation.take().map_or(Ok(()), Err)?;
         let text = authors[0].document.text();
         let is_done = |it: &Author| it.document.pending().len() == 0 && it.document.text() == text;
-        if world.is_calm && authors.iter().all(is_done) && meant.are_kept_by(&text).is_ok() {
+        if world.is_fault_free && authors.iter().all(is_done) && meant.are_kept_by(&text).is_ok() {
             return Ok(());
         }
     }

@@ -9,11 +9,11 @@ use holdfast_node::redis::Response;
 
 use super::cluster::Simulation;
 use super::commands::words;
-use super::cost::calm;
+use super::cost::fault_free;
 use super::subject::{Subject, deployed};
 
 fn cluster<P: Subject>(policies: &[(&'static str, &'static str)]) -> Simulation<P> {
-    let mut world = Simulation::new(&calm(0, deployed::<P>(3, policies), Duration::ZERO));
+    let mut world = Simulation::new(&fault_free(0, deployed::<P>(3, policies), Duration::ZERO));
     world.settle(Duration::from_secs(3));
     world
 }

@@ -8,14 +8,14 @@ use holdfast_node::redis::Response;
 
 use super::cluster::Simulation;
 use super::commands::words;
-use super::cost::calm;
+use super::cost::fault_free;
 use super::subject::{Subject, deployed};
 
-/// The replica that [`calm`] places far from the others.
+/// The replica that [`fault_free`] places far from the others.
 const FAR: usize = 2;
 
 fn updates_take_effect<P: Subject>(policies: &[(&str, &str)]) {
-    let plan = calm(0, deployed::<P>(3, policies), Duration::from_millis(50));
+    let plan = fault_free(0, deployed::<P>(3, policies), Duration::from_millis(50));
     let mut world = Simulation::new(&plan);
     world.settle(Duration::from_secs(3));
     let one = || Response::Integer(1);

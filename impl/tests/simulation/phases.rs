@@ -104,7 +104,7 @@ fn liveness<P: Subject>(
     desk: &mut Desk,
     random: &mut Random,
 ) -> ControlFlow<()> {
-    world.is_calm = true;
+    world.is_fault_free = true;
     let core = core(world, desk, random);
     let mut fates = Vec::new();
     let deafness =

@@ -14,7 +14,7 @@ use holdfast_node::redis::COMMANDS;
 
 use super::cluster::Simulation;
 use super::commands::{Keys, request, words};
-use super::cost::calm;
+use super::cost::fault_free;
 use super::shapes::{forget, unlisted};
 use super::subject::{Subject, deployed};
 
@@ -22,7 +22,7 @@ use super::subject::{Subject, deployed};
 /// with them.
 fn tour<P: Subject>() -> Option<String> {
     forget();
-    let mut world = Simulation::new(&calm(0, deployed::<P>(3, &[]), Duration::ZERO));
+    let mut world = Simulation::new(&fault_free(0, deployed::<P>(3, &[]), Duration::ZERO));
     world.settle(Duration::from_secs(3));
     let (random, long) = (&mut Random::new(1), "~".repeat(300));
     for (site, setup, key, value) in

@@ -10,8 +10,8 @@ use crate::{
     Safeguards, TieBreak, Timer, Versions,
 };
 use holdfast_cluster::answers::{Consistency, Reference, Specified};
-use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::consistency::Guarantee;
+use holdfast_cluster::fault_free::Recovering;
 use holdfast_cluster::judging::{Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::settings::Deployed;

@@ -372,7 +372,7 @@ impl SingleLeader {
     /// Whether the cluster serves again once faults end, if enough replicas run.
     #[must_use]
     pub fn promises_progress(&self, under: &Conditions) -> bool {
-        // The calm period heals a partial partition that the settings do not tolerate, unless
+        // The fault-free period heals a partial partition that the settings do not tolerate, unless
         // enough replicas reach each other. These may still renew the lease of a deaf leader:
         // `deaf-leader-renews-its-lease`.
         let mut faults = under.for_limits(self.members);

@@ -1,8 +1,8 @@
-//! Tests when the calm period counts a leaderless cluster as recovered.
+//! Tests when the fault-free period counts a leaderless cluster as recovered.
 
 use std::sync::Arc;
 
-use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::fault_free::Recovering;
 use holdfast_cluster::script::{call, client};
 use holdfast_cluster::{Ask, Cluster, Directive, Environment, Property, Stage};
 use holdfast_contract::settings::Deployed;

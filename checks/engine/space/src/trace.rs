@@ -20,16 +20,17 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// The number of steps that the search has taken, without a cycle or a calm period at the end.
+    /// The number of steps that the search has taken, without a cycle or a fault-free period at the
+    /// end.
     #[must_use]
     pub const fn steps(&self) -> usize {
-        match self.story.calm_period() {
+        match self.story.fault_free_period() {
             Some(steps) => steps,
             None => self.length(),
         }
     }
 
-    /// The number of steps that a reader follows up to the failure. A calm period counts.
+    /// The number of steps that a reader follows up to the failure. A fault-free period counts.
     #[must_use]
     pub const fn length(&self) -> usize {
         self.story.moments.len() - self.story.cycle

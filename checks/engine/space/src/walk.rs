@@ -2,7 +2,7 @@
 //!
 //! [`holdfast_search::walk`] takes the walks, on states that are encoded as rows of numbers. When a
 //! walk finds a violation, this module hands it to the shrinker. If the cluster has properties
-//! about progress, each walk ends with a calm period, which is a run without faults.
+//! about progress, each walk ends with a fault-free period, which is a run without faults.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -103,7 +103,7 @@ impl Walks {
     /// The `open` properties that are checked in every state, as bits.
     pub(crate) fn on_the_way(&self, open: &[usize]) -> Properties {
         let checked =
-            open.iter().filter(|index| !self.cluster.properties[**index].needs_calm_period());
+            open.iter().filter(|index| !self.cluster.properties[**index].needs_fault_free_period());
         checked.fold(0, |bits, index| bits | 1 << index)
     }
 
@@ -125,11 +125,11 @@ impl Walks {
             shortened(cluster, actions(), property)
                 .expect("the cluster itself ends where the tables do")
         };
-        // A row has no messages in flight. Calm periods depend on those, and so does the quiescence
-        // of a step. So the whole state has to confirm such a violation.
+        // A row has no messages in flight. Fault-free periods depend on those, and so does the
+        // quiescence of a step. So the whole state has to confirm such a violation.
         let is_real = |index: usize| {
             let property = &cluster.properties[index];
-            let needs_messages = property.needs_calm_period()
+            let needs_messages = property.needs_fault_free_period()
                 || matches!(property.judge, Judge::Transition(_))
                     && parts.steps_read_quiescence.load(Ordering::Relaxed);
             let end = || path_of(&parts.judged, actions())?.pop();
@@ -140,7 +140,7 @@ impl Walks {
             return;
         }
         open.retain(|&index| {
-            let is_violated = match cluster.properties[index].needs_calm_period() {
+            let is_violated = match cluster.properties[index].needs_fault_free_period() {
                 true => !cluster.judge_end(index, &parts.join_without_messages(&last)),
                 false => violated >> index & 1 == 1,
             } && is_real(index);

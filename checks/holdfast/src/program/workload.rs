@@ -145,7 +145,7 @@ impl Workload {
     }
 
     fn environment(&self, worst: NetworkKind) -> Environment {
-        let ([suspicions, crashes, unclean_crashes, repeats], calm) =
+        let ([suspicions, crashes, unclean_crashes, repeats], fault_free) =
             (self.faults, Environment::CALM);
         Environment {
             network: if self.has_duplicates {
@@ -164,9 +164,9 @@ impl Workload {
                 ..FaultBudget::NONE
             },
             forgets: true,
-            suspecting: self.suspecting.map_or(calm.suspecting, |id| ReplicaSet::of(&[id])),
+            suspecting: self.suspecting.map_or(fault_free.suspecting, |id| ReplicaSet::of(&[id])),
             cut: self.cut.map_or(Links::NONE, |(a, b)| Links::of(vec![(a, b), (b, a)].leak())),
-            ..calm
+            ..fault_free
         }
     }
 

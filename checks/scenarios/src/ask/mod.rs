@@ -87,7 +87,7 @@ impl Question {
     fn shared_invariants(&self, world: &World) -> impl Iterator<Item = Property<Erased>> {
         // Each state has 2ⁿ sets of replicas to try, which no time limit could interrupt.
         let is_small = self.replicas <= 7;
-        // The calm period retransmits and heals all links, even if a flag rules that out.
+        // The fault-free period retransmits and heals all links, even if a flag rules that out.
         let heals =
             !world.is_given("cut") && (world.repeats_for_ever() || !world.is_given("repeats"));
         let is_feasible = move |it: &Property<Erased>| {
@@ -153,7 +153,7 @@ impl Attempt {
         witnesses.sort_by_key(|witness| witness.name);
         witnesses.dedup_by_key(|witness| witness.name);
         cluster.0.properties.splice(..0, witnesses);
-        // A calm period takes the replicas in the order of their ids.
+        // A fault-free period takes the replicas in the order of their ids.
         if !cluster.properties.iter().any(Property::is_shared_invariant) {
             cluster.0.environment.symmetry = cluster.widest_symmetry();
         }

@@ -61,7 +61,7 @@ pub(crate) fn trials<'a>(
 }
 
 /// The faults and properties of `trial`, as the written row of `origin` has them. Without such a
-/// row, convergence is checked in the calm period, because that search always ends.
+/// row, convergence is checked in the fault-free period, because that search always ends.
 fn of_trial(
     definition: &AnyDefinition,
     origin: &str,

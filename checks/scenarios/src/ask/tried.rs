@@ -110,7 +110,7 @@ pub(super) fn tried_among(
             continue;
         }
         if property.is_shared_invariant() && property.name == CONVERGENCE.0 {
-            // The calm period retransmits, so the search need not.
+            // The fault-free period retransmits, so the search need not.
             for budget in [&mut environment.faults.repeats, &mut environment.faults.retries] {
                 if *budget == FaultBudget::UNLIMITED {
                     *budget = 0;

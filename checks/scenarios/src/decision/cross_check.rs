@@ -21,7 +21,7 @@ use super::ways::ways;
 /// machine the same answer.
 const STATES: usize = 100_000;
 
-/// The states of a scenario that checks an invariant, and so takes a calm period in each.
+/// The states of a scenario that checks an invariant, and so takes a fault-free period in each.
 const SLOW_STATES: usize = 300;
 
 impl Decision {

@@ -4,13 +4,13 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use holdfast_cluster::answers::{ANSWERS_ARE_ALLOWED, is_special};
-use holdfast_cluster::calm::FINAL_READS_ARE_ALLOWED;
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::definition::{
     AnyDefinition, AnyDeployment, AnyPromise, Data, Events, Repertoire,
 };
 use holdfast_cluster::designs::DESIGNS;
 use holdfast_cluster::erased::Erased;
+use holdfast_cluster::fault_free::FINAL_READS_ARE_ALLOWED;
 use holdfast_cluster::{
     Cluster, Conditions, Environment, Judge, Property, Session, Tier, Verdict, Workload, interned,
 };

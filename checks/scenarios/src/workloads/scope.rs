@@ -79,12 +79,12 @@ fn menus(events: &[Events]) -> Vec<&'static Menu> {
 
 fn without_faults(menu: &'static Menu) -> impl Iterator<Item = Workloads> {
     let splits: [Split; 3] = [&[(1, 0), (1, 0)], &[(1, 0), (1, 1)], &[(3, 0)]];
-    let with_invariants = splits.map(|it| Workloads::of(Faults::Calm, it, repeat(menu)));
+    let with_invariants = splits.map(|it| Workloads::of(Faults::None, it, repeat(menu)));
     with_invariants.into_iter().chain(concurrent(menu).map(Workloads::with_only_answers))
 }
 
 fn concurrent(menu: &'static Menu) -> [Workloads; 2] {
-    CONCURRENT.map(|split| Workloads::of(Faults::Calm, split, repeat(menu)))
+    CONCURRENT.map(|split| Workloads::of(Faults::None, split, repeat(menu)))
 }
 
 fn with_a_fault(fault: Faults, splits: &[Split]) -> impl Iterator<Item = Workloads> {
@@ -98,9 +98,9 @@ fn of_own_protocol(definition: &AnyDefinition, depth: Depth) -> Vec<Workloads> {
             let fails_over =
                 definition.designs.iter().any(|it| own::detects_failures(&it.settings));
             let faults = [Faults::Crash].into_iter().chain(fails_over.then_some(Faults::Failover));
-            let alone = Workloads::of(Faults::Calm, &[(3, 0)], repeat(&ANY));
-            let calm = [alone].into_iter().chain(concurrent(&ANY));
-            calm.chain(faults.flat_map(|it| with_a_fault(it, AROUND_A_FAULT))).collect()
+            let alone = Workloads::of(Faults::None, &[(3, 0)], repeat(&ANY));
+            let fault_free = [alone].into_iter().chain(concurrent(&ANY));
+            fault_free.chain(faults.flat_map(|it| with_a_fault(it, AROUND_A_FAULT))).collect()
         }
         Depth::Thorough => Vec::new(),
         Depth::Deeper => deeper(&[]),

@@ -254,7 +254,7 @@ impl Ask {
         (decision, asked): (&Decision, &[&str]),
     ) -> Vec<(Setting, Option<String>)> {
         // Only an exhausted search shows that a setting has no effect, and a proof needs no search.
-        // An invariant also depends on the calm period, which adds no states to compare.
+        // An invariant also depends on the fault-free period, which adds no states to compare.
         let is_explored =
             asked.iter().any(|it| Invariant::named(it).is_none() && decision.theorem(it).is_none());
         let is_kept = asked.iter().all(|name| is_yes(decision, name));

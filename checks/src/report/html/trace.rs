@@ -174,7 +174,8 @@ pub(crate) fn spelt(path: &[usize]) -> String {
     path.iter().map(usize::to_string).collect::<Vec<_>>().join("/")
 }
 
-/// A path, and for each property that fails in a calm period after it, the path with that period.
+/// A path, and for each property that fails in a fault-free period after it, the path with that
+/// period.
 pub(crate) fn film(whole: &Film) -> Value {
     let Film { story, frames, prepared, .. } = whole;
     let violated = frames.last().into_iter().flat_map(|it| &it.violations);
@@ -191,7 +192,7 @@ pub(crate) fn film(whole: &Film) -> Value {
     });
     json!({
         "prepared": prepared,
-        "calm": story.calm_period(),
+        "calm": story.fault_free_period(),
         "finished": finished.collect::<Value>(),
         "participants": story.participants.iter().map(|(_, title)| title).collect::<Vec<_>>(),
         "columns": columns(frames),

@@ -9,7 +9,8 @@ use crate::outcome::Outcome;
 use crate::resources::Limits;
 use crate::verdict::{Finding, Kind, Status};
 
-/// The most states of a scenario that every run repeats. Stateright takes a calm period in each.
+/// The most states of a scenario that every run repeats. Stateright takes a fault-free period in
+/// each.
 const SMALL: usize = 2_000;
 
 /// What Stateright says about one scenario. It decides no liveness property.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_cluster::Verdict;
-use holdfast_cluster::calm::{MAKES_PROGRESS, REPLICAS_RECOVER};
+use holdfast_cluster::fault_free::{MAKES_PROGRESS, REPLICAS_RECOVER};
 use holdfast_search::silence::message;
 
 use crate::catalog::AnyScenario;

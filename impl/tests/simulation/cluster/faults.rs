@@ -129,7 +129,7 @@ impl<P: Subject> Simulation<P> {
     /// A replica on an old copy can be ready although its recovery is still to come.
     fn is_repaired(&self, site: usize) -> bool {
         let site = &self.sites[site];
-        site.is_ready() && (!site.has_forgotten || self.is_calm)
+        site.is_ready() && (!site.has_forgotten || self.is_fault_free)
     }
 
     /// Stops judging what the runbook gives up after a site has run on an old copy.

@@ -57,7 +57,7 @@ pub(crate) struct Simulation<P: Subject> {
     /// Whether a peer has taken an old copy for intact.
     pub(crate) was_misled: bool,
     /// Whether faults have ended.
-    pub(crate) is_calm: bool,
+    pub(crate) is_fault_free: bool,
     events: BinaryHeap<Reverse<Event>>,
     /// The number of events so far: it orders events at the same time.
     numbered: u64,
@@ -151,7 +151,7 @@ impl<P: Subject> Simulation<P> {
             forwarded: 0,
             repair: None,
             was_misled: false,
-            is_calm: false,
+            is_fault_free: false,
             events: BinaryHeap::new(),
             numbered: 0,
             violation: None,
@@ -270,7 +270,7 @@ impl<P: Subject> Simulation<P> {
                     }
                 }
             }
-            What::Fault(_) if self.is_calm => {}
+            What::Fault(_) if self.is_fault_free => {}
             What::Fault(index) => self.fail(self.plan.faults[index].1),
             What::Repair => self.go_on_repairing(),
             What::Start(site) => self.start(site),
@@ -333,7 +333,7 @@ impl<P: Subject> Simulation<P> {
     fn delays(&mut self) -> Vec<Duration> {
         let Plan { lost, duplicated, slow, .. } = self.plan;
         let random = &mut self.random;
-        if !self.is_calm && random.per_mille(lost) {
+        if !self.is_fault_free && random.per_mille(lost) {
             return Vec::new();
         }
         let copies = 1 + u64::from(random.per_mille(duplicated));

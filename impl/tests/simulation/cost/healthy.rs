@@ -12,8 +12,8 @@ use holdfast_models::settings::Deployment;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::ReplicaId;
 
-use super::calm;
 use super::drills::FAR;
+use super::fault_free;
 use crate::simulation::budgets::{Outcome, demand};
 use crate::simulation::cluster::Simulation;
 use crate::simulation::cluster::crowd::{Caller, Habit};
@@ -50,7 +50,7 @@ struct Load<P: Subject> {
 
 impl<P: Subject> Load<P> {
     fn new(policy: P, nodes: usize) -> Self {
-        let mut plan = calm(0, policy, Duration::from_millis(20));
+        let mut plan = fault_free(0, policy, Duration::from_millis(20));
         plan.distances[1] = (Duration::from_millis(2), Duration::from_millis(3));
         (plan.sharers, plan.limits.log) = (3, 30_000);
         let mut world = Simulation::new(&plan);

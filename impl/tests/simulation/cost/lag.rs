@@ -8,7 +8,7 @@ use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::ReplicaSet;
 
-use super::calm;
+use super::fault_free;
 use crate::simulation::budgets::{Outcome, demand};
 use crate::simulation::cluster::Simulation;
 use crate::simulation::commands::words;
@@ -22,7 +22,7 @@ const LOAD: Duration = Duration::from_secs(12);
 const AGREED_WITHIN: Duration = Duration::from_secs(2);
 
 fn keeps_up<P: Subject>(policy: P) -> Outcome {
-    let mut world = Simulation::new(&calm(0, policy, Duration::ZERO));
+    let mut world = Simulation::new(&fault_free(0, policy, Duration::ZERO));
     world.settle(Duration::from_secs(3));
     world.sites[2].link.capacity = Some(LINK);
     let pipeline = |client, request: usize| {

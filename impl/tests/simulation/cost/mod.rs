@@ -84,7 +84,7 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     let random = &mut Random::new(Random::new(seed).next());
     let link = Capacity::any(random);
     let (length, distance) = (any(random, &[500, LONG]), any(random, &[0, 40]));
-    let mut plan = calm(seed, policy, Duration::from_millis(distance));
+    let mut plan = fault_free(seed, policy, Duration::from_millis(distance));
     plan.sessions
         .extend(matches!(drill, Drill::Replace | Drill::Expiry).then(|| steady_writer(link)));
     let (world, members) = (Simulation::new(&plan), policy.members());
@@ -112,7 +112,7 @@ fn has_budgets<P: Subject>(policy: P, lines: &Lines) -> bool {
 
 /// A plan without faults or clients, in which the replicas behind narrow links are a `distance`
 /// away.
-pub(crate) fn calm<P: Subject>(seed: u64, policy: P, distance: Duration) -> Plan<P> {
+pub(crate) fn fault_free<P: Subject>(seed: u64, policy: P, distance: Duration) -> Plan<P> {
     let distances = (0..usize::from(policy.replicas())).map(|site| {
         if [FAR, NEW].contains(&site) { (distance, distance) } else { Default::default() }
     });
@@ -162,7 +162,7 @@ fn nodes_keep_within_their_budgets() {
 #[test]
 fn large_states_reach_a_replica_that_has_been_silent() {
     let policy: Convergent = deployed(3, &[("propagation", "states")]);
-    let mut plan = calm(0, policy, Duration::ZERO);
+    let mut plan = fault_free(0, policy, Duration::ZERO);
     plan.timers.compare = Duration::from_secs(10);
     let link = Capacity { bytes_a_second: u64::MAX, queue: Duration::ZERO };
     let (world, members) = (Simulation::new(&plan), policy.members());
@@ -177,7 +177,7 @@ fn large_states_reach_a_replica_that_has_been_silent() {
 fn a_distant_leaderless_replica_recovers_while_a_client_writes() {
     let policy: Leaderless = deployed(3, &[]);
     let link = Capacity { bytes_a_second: 1_000_000, queue: Duration::ZERO };
-    let mut plan = calm(0, policy, Duration::from_millis(120));
+    let mut plan = fault_free(0, policy, Duration::from_millis(120));
     // Updates overtake each other, so no two replicas ever hold the same data.
     plan.slow = Duration::from_millis(60);
     plan.sessions.push(Habits {

@@ -11,7 +11,7 @@ use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{Key, ReplicaId};
 
-use super::calm;
+use super::fault_free;
 use crate::simulation::cluster::Simulation;
 use crate::simulation::cluster::crowd::{Caller, Habit};
 use crate::simulation::commands::words;
@@ -46,7 +46,7 @@ fn call<P: Subject>(world: &mut Simulation<P>, callers: &mut [Caller], duration:
 
 fn assert_keeps_its_rate<P: Subject>(policies: &[(&'static str, &'static str)], bystander: Habit) {
     let [usual, during] = [false, true].map(|is_down| {
-        let mut world = Simulation::new(&calm(0, deployed::<P>(3, policies), Duration::ZERO));
+        let mut world = Simulation::new(&fault_free(0, deployed::<P>(3, policies), Duration::ZERO));
         world.settle(Duration::from_secs(3));
         if is_down {
             world.keep_down(DEAD.0.into());
@@ -80,7 +80,7 @@ fn a_dead_replica_does_not_hold_up_the_other_protocols() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn blocked_writes_leave_client_ids_for_reads() {
-    let mut world = Simulation::new(&calm(0, deployed::<Locking>(3, &[]), Duration::ZERO));
+    let mut world = Simulation::new(&fault_free(0, deployed::<Locking>(3, &[]), Duration::ZERO));
     world.settle(Duration::from_secs(3));
     world.keep_down(DEAD.0.into());
     let mut writers = world.callers(1, 100, |client, _| {

@@ -11,7 +11,7 @@ use holdfast_models::settings::{Deployed, Design};
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::redis::Response;
 
-use super::calm;
+use super::fault_free;
 use crate::simulation::cluster::Simulation;
 use crate::simulation::commands::words;
 use crate::simulation::link::Capacity;
@@ -25,7 +25,7 @@ const ROUND_TRIP: Duration = Duration::from_millis(40);
 fn plan<P: Subject>(design: &Design<P>) -> Plan<P> {
     let lines = of_design(design);
     let lines = Vec::from_iter(lines.iter().map(|(name, value)| (*name, value.as_str())));
-    calm(0, deployed::<P>(design.settings.replicas(), &lines), Duration::ZERO)
+    fault_free(0, deployed::<P>(design.settings.replicas(), &lines), Duration::ZERO)
 }
 
 fn assert_few_round_trips<P: Subject>() {

@@ -8,7 +8,7 @@ use holdfast_models::settings::Deployed;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::redis::Response;
 
-use super::calm;
+use super::fault_free;
 use crate::simulation::assert_each;
 use crate::simulation::budgets::{Outcome, demand};
 use crate::simulation::cluster::Simulation;
@@ -91,7 +91,7 @@ const LOADS: [Load; 8] = [
 
 /// A cluster whose leader is replica 0, with uneven commit times.
 fn cluster<P: Subject>() -> Simulation<P> {
-    let mut plan = calm(
+    let mut plan = fault_free(
         0,
         deployed::<P>(3, &[("compact-after", "1024"), ("compact-keeping", "512")]),
         Duration::ZERO,

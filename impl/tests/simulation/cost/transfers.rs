@@ -15,7 +15,7 @@ const STORE: usize = 1_500_000;
 fn cluster<P: Subject>(distance: Duration, length: usize) -> DrilledCluster<P> {
     let policy: P = deployed(3, &[]);
     let link = Capacity { bytes_a_second: u64::MAX, queue: Duration::ZERO };
-    let (world, members) = (Simulation::new(&calm(0, policy, distance)), policy.members());
+    let (world, members) = (Simulation::new(&fault_free(0, policy, distance)), policy.members());
     DrilledCluster { world, link, length, outlives_one: true, members }
 }
 

@@ -24,7 +24,7 @@ pub enum Directive {
     /// the first step of the first client can be one.
     Prepare(&'static [Stage]),
     /// A request that is repeated after a refusal, as `kv` does, for so many attempts in all. After
-    /// the last refusal the script waits for the calm period.
+    /// the last refusal the script waits for the fault-free period.
     Insist(Ask, u8),
 }
 

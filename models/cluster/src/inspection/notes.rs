@@ -45,8 +45,8 @@ pub(crate) struct Notes {
     pub(crate) probes: Vec<StepReport>,
     /// A reaction to a message that was declared obsolete.
     pub(crate) acted_on: Option<StepReport>,
-    /// The `Recording` of the calm period that failed.
-    pub(crate) calm: Option<Box<dyn Any>>,
+    /// The `Recording` of the fault-free period that failed.
+    pub(crate) fault_free: Option<Box<dyn Any>>,
     /// The `State` at its end.
     pub(crate) stuck_in: Option<Box<dyn Any>>,
 }

@@ -1,4 +1,4 @@
-//! Records the steps of a calm period, so that a trace can show the one that fails. A search
+//! Records the steps of a fault-free period, so that a trace can show the one that fails. A search
 //! records nothing.
 
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use crate::{Action, Envelope, Shared, State};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaSet;
 
-/// A step of a calm period.
+/// A step of a fault-free period.
 pub(crate) enum Event<P: Protocol> {
     /// The messages in flight are lost.
     Begin,

@@ -7,7 +7,7 @@ pub use crate::properties::wrong_answer::noting_undecided;
 use crate::inspection::notes;
 use crate::model::clocks::wall_clock_range;
 use crate::properties;
-use crate::properties::calm::{Recovering, reach};
+use crate::properties::fault_free::{Recovering, reach};
 use crate::properties::view::Goal;
 use crate::properties::wrong_answer;
 use crate::{Conditions, Promise, Property, Role, Stage, View, preparation};
@@ -40,7 +40,7 @@ impl<P: Specified> Property<P> {
         /// in time.
         pub const FINAL_READS_ARE_ALLOWED = invariant("final-reads-are-allowed", |view| {
             !view.is_quiescent() || passes(reach(view, Goal::FinalReads(reference(view))))
-        }).with_role(Role::CalmPeriod);
+        }).with_role(Role::FaultFreePeriod);
     }
 }
 

@@ -1,7 +1,7 @@
 //! The properties that a search checks, and the view of a state that they get.
 
 pub mod answers;
-pub mod calm;
+pub mod fault_free;
 pub(crate) mod common;
 pub(crate) mod guarantee;
 pub mod judging;

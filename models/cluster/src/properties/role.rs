@@ -9,9 +9,9 @@ pub enum Role {
     Forbidden,
     /// It judges the steps of replicas, which are recorded for it.
     Steps(Strictness),
-    /// It is checked in [a calm period](crate::calm) after each quiescent state.
-    CalmPeriod,
-    /// It is one of [the three invariants](crate::invariants), which also run a calm period.
+    /// It is checked in [a fault-free period](crate::fault_free) after each quiescent state.
+    FaultFreePeriod,
+    /// It is one of [the three invariants](crate::invariants), which also run a fault-free period.
     SharedInvariant,
 }
 

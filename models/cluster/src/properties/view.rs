@@ -30,7 +30,7 @@ pub struct View<'a, P: Protocol> {
 #[derive(Clone, Copy)]
 struct Reads<'a> {
     watch: Option<&'a Watch>,
-    /// In a calm period, the record for the state before it. Both have the same history.
+    /// In a fault-free period, the record for the state before it. Both have the same history.
     origin: Option<&'a Watch>,
     /// The replicas that a cached judgement has looked at.
     replicas: Option<&'a Cell<ReplicaSet>>,
@@ -150,7 +150,8 @@ impl<'a, P: Protocol> View<'a, P> {
         self.reads.watch
     }
 
-    /// The same view, of a state in a calm period. A read of its history is recorded in `origin`.
+    /// The same view, of a state in a fault-free period. A read of its history is recorded in
+    /// `origin`.
     pub(crate) const fn continuing(self, origin: Option<&'a Watch>) -> Self {
         Self { reads: Reads { origin, ..self.reads }, ..self }
     }

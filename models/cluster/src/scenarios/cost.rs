@@ -27,21 +27,21 @@ pub struct Cost {
 /// The costs of the first update and the first read that the clients get an answer to, in a run in
 /// which each message arrives once, all take equally long, and no timer fires.
 pub fn costs<P: Narrate>(cluster: &Cluster<P>) -> Vec<Cost> {
-    let mut calm = Cluster { properties: Vec::new(), ..cluster.clone() };
-    calm.environment.forgets = false;
-    if calm.environment.network == NetworkKind::Datagram {
-        calm.environment.network = NetworkKind::AtMostOnce;
+    let mut fault_free = Cluster { properties: Vec::new(), ..cluster.clone() };
+    fault_free.environment.forgets = false;
+    if fault_free.environment.network == NetworkKind::Datagram {
+        fault_free.environment.network = NetworkKind::AtMostOnce;
     }
-    let (mut costs, mut state) = (Vec::<Cost>::new(), calm.initial_state());
-    let mut is_quiet = quieten(&calm, &mut state).is_some();
-    while is_quiet && let Some(action) = next_of_a_client(&calm, &state) {
-        let Some(asked) = calm.next_state(&state, &action) else { break };
+    let (mut costs, mut state) = (Vec::<Cost>::new(), fault_free.initial_state());
+    let mut is_quiet = quieten(&fault_free, &mut state).is_some();
+    while is_quiet && let Some(action) = next_of_a_client(&fault_free, &state) {
+        let Some(asked) = fault_free.next_state(&state, &action) else { break };
         let request = asked.network.iter().find_map(|envelope| match &envelope.body {
             Body::Request(request) => Some(request.operation.is_update()),
             Body::Reply(_) | Body::Message(_) => None,
         });
         state = asked;
-        let cost = quieten(&calm, &mut state);
+        let cost = quieten(&fault_free, &mut state);
         is_quiet = cost.is_some();
         if let (Some(is_update), Some(cost @ Cost { delays: 1.., .. })) = (request, cost)
             && costs.iter().all(|known| known.is_update != is_update)

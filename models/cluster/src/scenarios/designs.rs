@@ -111,7 +111,7 @@ const CLOCK_SKEW: Environment = LOSSY.with_ticks(1).with_skew(1);
 /// One message is lost, and senders retransmit.
 const A_LOSS: Environment = Environment::CALM.with_losses(1).repeating();
 
-/// The same, where senders retransmit only in the calm period.
+/// The same, where senders retransmit only in the fault-free period.
 pub const A_LOSS_UNTIL_CALM: Environment = A_LOSS.with_repeats(0);
 
 /// One write, at the replica that leads first if any does.

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use crate::model::fixed_order::is_success;
 use crate::model::replica_step::Extent;
-use crate::properties::calm::probe::KEYS;
+use crate::properties::fault_free::probe::KEYS;
 use crate::{Address, Ask, Body, Cluster, Envelope, Environment, Network, Shared, State};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ClientId, Outcome, Refusal, ReplicaId, Request, RequestId};

@@ -58,7 +58,7 @@ impl Story {
                 (None, Some(place)) => {
                     lines.push(note(&short(place), &[vec![&*moment.headline], changes].concat()));
                 }
-                (None, None) if self.calm_period() == Some(step) => {
+                (None, None) if self.fault_free_period() == Some(step) => {
                     let divider = format!("── {} ──", moment.headline);
                     lines
                         .push(note(&self.all_participants(), &[vec![&*divider], changes].concat()));

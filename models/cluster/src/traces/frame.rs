@@ -1,7 +1,7 @@
 //! Describes each state along a path as plain data (a `Frame`), so that tools can display it
 //! without knowing the protocol.
 
-use crate::traces::calm::{CalmStep, calm_steps};
+use crate::traces::fault_free::{FaultFreeStep, fault_free_steps};
 use crate::traces::rows::{Row, columns, heard, rows};
 use crate::traces::titles::with_titles;
 use crate::traces::trace::{headline, label, moment, refusal, sent_after};
@@ -17,8 +17,9 @@ pub struct Film {
     pub frames: Vec<Frame>,
     /// The number of first steps that are stages of a preparation. A path begins after them.
     pub prepared: usize,
-    /// The calm periods in which properties fail after the last state, by the property's index.
-    calm_periods: Vec<(usize, Vec<CalmStep>)>,
+    /// The fault-free periods in which properties fail after the last state, by the property's
+    /// index.
+    fault_free_periods: Vec<(usize, Vec<FaultFreeStep>)>,
 }
 
 /// One state.
@@ -67,26 +68,27 @@ impl Film {
         frames.extend((1..=path.len()).map(frame));
         let story = narrate(cluster, path);
         let violated = frames.last().into_iter().flat_map(|it| &it.violations);
-        let calm_periods =
+        let fault_free_periods =
             violated.zip(path.last().into_iter().cycle()).map(|((at, _), (end, _))| {
-                (*at, calm_steps(cluster, &cluster.properties[*at], end, story.moments.len()))
+                (*at, fault_free_steps(cluster, &cluster.properties[*at], end, story.moments.len()))
             });
-        let calm_periods = calm_periods.filter(|(_, steps)| !steps.is_empty()).collect();
-        Self { story, frames, prepared, calm_periods }
+        let fault_free_periods =
+            fault_free_periods.filter(|(_, steps)| !steps.is_empty()).collect();
+        Self { story, frames, prepared, fault_free_periods }
     }
 
-    /// The same film, followed by the calm period in which the property with this index fails.
-    /// `None` if the property does not fail in a calm period.
+    /// The same film, followed by the fault-free period in which the property with this index
+    /// fails. `None` if the property does not fail in a fault-free period.
     #[must_use]
     pub fn finished(&self, property: usize) -> Option<Self> {
-        let (_, steps) = self.calm_periods.iter().find(|(at, _)| *at == property)?;
-        let mut film = Self { calm_periods: Vec::new(), ..self.clone() };
+        let (_, steps) = self.fault_free_periods.iter().find(|(at, _)| *at == property)?;
+        let mut film = Self { fault_free_periods: Vec::new(), ..self.clone() };
         // The violation moves to the step that shows it.
         let end = film.frames.last_mut()?;
         let violations = end.violations.extract_if(.., |(at, _)| *at == property).collect();
         end.truths[property] = true;
         film.story.append(steps);
-        for (at, CalmStep { replicas, clients, .. }) in steps.iter().enumerate() {
+        for (at, FaultFreeStep { replicas, clients, .. }) in steps.iter().enumerate() {
             let later = steps[at + 1..].iter().filter_map(|it| it.moment.arrow.clone());
             let in_flight = later.filter(|it| it.sent_after <= film.frames.len()).collect();
             let (replicas, clients) = (replicas.clone(), clients.clone());

@@ -1,7 +1,7 @@
 //! Turns a path through the model into something that a person can read, or that real processes can
 //! follow.
 
-pub(crate) mod calm;
+pub(crate) mod fault_free;
 pub(crate) mod cause;
 pub mod diagnosis;
 pub(crate) mod diagram;

@@ -21,14 +21,14 @@ pub struct Story {
     pub cycle: usize,
 }
 
-/// The headline of the step with which a calm period begins.
+/// The headline of the step with which a fault-free period begins.
 pub(crate) const FAULTS_END: &str = "Faults end";
 
 impl Story {
-    /// The index of the step with which a [calm period](crate::calm) begins, if the story has one.
-    /// The steps from there on were taken by a property, and not by the search.
+    /// The index of the step with which a [fault-free period](crate::fault_free) begins, if the
+    /// story has one. The steps from there on were taken by a property, and not by the search.
     #[must_use]
-    pub const fn calm_period(&self) -> Option<usize> {
+    pub const fn fault_free_period(&self) -> Option<usize> {
         const HEADLINE: &[u8] = FAULTS_END.as_bytes();
         let (moments, mut step) = (self.moments.as_slice(), 0);
         while step < moments.len() {
@@ -40,10 +40,10 @@ impl Story {
         None
     }
 
-    /// The steps before any calm period.
+    /// The steps before any fault-free period.
     #[must_use]
     pub fn searched(&self) -> &[Moment] {
-        &self.moments[..self.calm_period().unwrap_or(self.moments.len())]
+        &self.moments[..self.fault_free_period().unwrap_or(self.moments.len())]
     }
 }
 
@@ -322,7 +322,7 @@ fn arrival<P: Narrate>(cluster: &Cluster<P>, envelope: &Envelope<P::Message>) ->
 pub(crate) fn title<P: Narrate>(cluster: &Cluster<P>, address: Address) -> String {
     match address {
         Address::Client(client) if cluster.isolation().is_some() => client_title(client),
-        // The clients of a calm period are shown as one.
+        // The clients of a fault-free period are shown as one.
         Address::Client(client) => client_title(client.min(ClientId(cluster.clients.len() as u64))),
         Address::Replica(replica) => cluster.protocol.title(replica),
     }

@@ -3,7 +3,7 @@
 
 use crate::inspection::notes::{self, Notes};
 use crate::model::state::ACTED_ON_OBSOLETE;
-use crate::properties::calm::REPLICAS_RECOVER;
+use crate::properties::fault_free::REPLICAS_RECOVER;
 use crate::reductions::dropped::Dropping;
 use crate::traces::cause::Stuck;
 use crate::traces::rows::{columns, heard, or_nothing, rows};

@@ -198,7 +198,7 @@ impl Narrate for Leaderless {
 
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         if property != NO_ACKNOWLEDGED_UPDATE_IS_LOST.name {
-            return holdfast_cluster::calm::violation(property, view);
+            return holdfast_cluster::fault_free::violation(property, view);
         }
         let mut updates = effective(view);
         let (_, update, key) =

@@ -8,7 +8,7 @@ use crate::{
     Clock, Convergent, Delivery, Limit, RegisterRule, Safeguards, TextRule, Timer, Topology,
 };
 use holdfast_cluster::answers::{Consistency, Overwrites, Reference, Specified};
-use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::fault_free::Recovering;
 use holdfast_cluster::judging::{Converging, Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Session, expect_that};
 use holdfast_contract::settings::Deployed;

@@ -40,7 +40,7 @@ pub(crate) fn told(property: &str, view: &View<'_, SingleLeader>) -> Option<Viol
     } else if property == Property::<SingleLeader>::EVERY_REQUEST_IS_ANSWERED.name {
         split_vote(view)
     } else {
-        holdfast_cluster::calm::violation(property, view)
+        holdfast_cluster::fault_free::violation(property, view)
     }
 }
 

@@ -14,9 +14,9 @@ use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_cluster::answers::{ANSWERS_ARE_ALLOWED, noting_undecided};
-use holdfast_cluster::calm::{FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER};
 use holdfast_cluster::diagnosis::Concern;
 use holdfast_cluster::erased::Erased;
+use holdfast_cluster::fault_free::{FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER};
 use holdfast_cluster::{Address, Crash, FaultBudget, Judge, Kind, View, Watch, possible};
 use holdfast_contract::protocol::{Input, Readings};
 use holdfast_contract::vocabulary::ReplicaId;
@@ -129,7 +129,8 @@ impl Failure {
     fn of(cluster: &Cluster, index: usize, steps: usize) -> Self {
         let (property, concern) =
             (&cluster.properties[index], Some(cluster.concern(index, || None)));
-        let rank = (concern, property.name != ANSWERS_ARE_ALLOWED, property.needs_calm_period());
+        let rank =
+            (concern, property.name != ANSWERS_ARE_ALLOWED, property.needs_fault_free_period());
         Self { rank, property: Some(property.name), steps, index: Some(index) }
     }
 }
@@ -231,7 +232,7 @@ impl Checks<'_> {
         if (actions.len() + 1).is_multiple_of(INVARIANT_INTERVAL) {
             // A wrong answer stays in the history until the end.
             self.check(state, actions, &|it| {
-                !it.needs_calm_period() && it.name != ANSWERS_ARE_ALLOWED
+                !it.needs_fault_free_period() && it.name != ANSWERS_ARE_ALLOWED
             });
         }
         let Some(Action::Deliver(last)) = actions.last() else { return };

@@ -32,7 +32,7 @@ const WIDTH: usize = 80;
 /// The most steps of a story on one screen.
 const MOST_STEPS: usize = 14;
 
-/// How many of them come from the end of a calm period.
+/// How many of them come from the end of a fault-free period.
 const LAST_STEPS: usize = 4;
 
 pub(super) fn write(
@@ -200,8 +200,8 @@ fn story(report: &Report<'_>, answer: &Answer<'_>, out: &mut dyn Write) -> Resul
     let steps = report.words.story(trace);
     let surplus = steps.len().saturating_sub(MOST_STEPS);
     // The faults explain more than the recovery between them and the failing request.
-    let calm = steps.iter().position(|it| it == "Faults end").map(|it| it + 1);
-    let first = calm.unwrap_or_default().min(MOST_STEPS.saturating_sub(LAST_STEPS));
+    let fault_free = steps.iter().position(|it| it == "Faults end").map(|it| it + 1);
+    let first = fault_free.unwrap_or_default().min(MOST_STEPS.saturating_sub(LAST_STEPS));
     let left_out = first..first + surplus;
     for (index, step) in steps.iter().enumerate() {
         if left_out.contains(&index) {

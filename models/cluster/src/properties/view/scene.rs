@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::View;
 use crate::erased::{Erased, KeptPlace, Places};
 use crate::model::handled::Trial;
-use crate::properties::calm::cache::Cache;
+use crate::properties::fault_free::cache::Cache;
 use crate::{Cluster, Place, Shared, State};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId, ReplicaSet};
@@ -34,12 +34,12 @@ pub(crate) struct Own<'a, P: Protocol> {
 /// compile the whole cluster with each protocol's properties.
 pub(crate) struct Runs<P: Protocol> {
     pub(super) is_quiescent: fn(&Cluster<P>, &State<P>) -> bool,
-    pub(crate) calm: CalmPeriod<P>,
+    pub(crate) fault_free: FaultFreePeriod<P>,
 }
 
-type CalmPeriod<P> = fn(&View<'_, P>, Goal, &Rules<P>) -> Result<(), String>;
+type FaultFreePeriod<P> = fn(&View<'_, P>, Goal, &Rules<P>) -> Result<(), String>;
 
-/// What a calm period has to achieve.
+/// What a fault-free period has to achieve.
 #[derive(Clone, Copy)]
 pub(crate) enum Goal {
     Progress,
@@ -77,8 +77,8 @@ pub(crate) struct Data<P: Protocol> {
 
 pub(crate) type CopyOf<P> = fn(&View<'_, P>, ReplicaId, &Key) -> Option<Vec<Outcome>>;
 
-/// The items of [`Recovering`](crate::properties::calm::Recovering) as a value, since an erased
-/// protocol has them only for some properties.
+/// The items of [`Recovering`](crate::properties::fault_free::Recovering) as a value, since an
+/// erased protocol has them only for some properties.
 pub(crate) struct Rules<P: Protocol> {
     pub(crate) key: &'static str,
     pub(crate) ticks_per_round: u64,
@@ -93,8 +93,9 @@ pub(crate) struct Rules<P: Protocol> {
 
 impl<'a, P: Protocol> Own<'a, P> {
     pub(super) const fn new(cluster: &'a Cluster<P>, state: &'a State<P>) -> Self {
-        let runs =
-            &const { Runs { is_quiescent: Cluster::is_quiescent, calm: Cluster::calm_period } };
+        let runs = &const {
+            Runs { is_quiescent: Cluster::is_quiescent, fault_free: Cluster::fault_free_period }
+        };
         Self { cluster, state, places: None, broken: state.broken, trial: None, runs }
     }
 

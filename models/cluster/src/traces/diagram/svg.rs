@@ -44,7 +44,7 @@ pub(super) fn draw_below(
         if story.begins_cycle(step) {
             page.rule(super::FOR_EVER);
         }
-        if story.calm_period() == Some(step) {
+        if story.fault_free_period() == Some(step) {
             page.rule(&moment.text().replace('\n', ": "));
             continue;
         }

@@ -92,7 +92,7 @@ impl Narrate for Certification {
 
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         if property != ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED.name {
-            return holdfast_cluster::calm::violation(property, view);
+            return holdfast_cluster::fault_free::violation(property, view);
         }
         let mut updates = view.history().acknowledged_updates();
         let (_, update) = updates.find(|(id, record)| {

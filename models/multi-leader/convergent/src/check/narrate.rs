@@ -107,7 +107,7 @@ impl Narrate for Convergent {
 
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         if property != NO_WRITE_GIVES_WAY_UNSEEN.name {
-            return holdfast_cluster::calm::violation(property, view);
+            return holdfast_cluster::fault_free::violation(property, view);
         }
         let (id, replica, dot, key) = view.running().find_map(|(id, replica)| {
             let mut writes = applied_writes(view, replica);

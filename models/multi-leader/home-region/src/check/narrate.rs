@@ -18,7 +18,7 @@ impl Narrate for HomeRegion {
     const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
     const SHARED_LIVENESS: Option<Property<Self>> = Some(Property::REPLICAS_CONVERGE);
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
-        holdfast_cluster::calm::violation(property, view)
+        holdfast_cluster::fault_free::violation(property, view)
     }
 
     fn message(message: &Message) -> String {

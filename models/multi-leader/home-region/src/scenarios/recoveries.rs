@@ -32,7 +32,7 @@ const UNSENT_IN_THE_BACKUP: &[Client] = &[
     client(&[write("y", "1", 1)]),
 ];
 
-/// A session's token gets further ahead than the writes of a calm period advance the clocks.
+/// A session's token gets further ahead than the writes of a fault-free period advance the clocks.
 const LONG_SESSION: &[Client] = &[client_with_token(&[write("y", "1", 0); 8])];
 
 /// A write whose token no region has issued moves its home's clock further than a recovery does.

@@ -1,7 +1,7 @@
-//! Checks that a cluster makes progress and recovers in a *calm period*, which is a run without
-//! further faults.
+//! Checks that a cluster makes progress and recovers in a *fault-free period*, which is a run
+//! without further faults.
 //!
-//! A calm period starts from every state that is at rest, which means that only a fault could
+//! A fault-free period starts from every state that is at rest, which means that only a fault could
 //! change the state. It follows one fixed order of steps (see `model/fixed_order.rs`): crashed
 //! replicas restart, messages arrive, and clocks tick. A replica times out only if it is right to
 //! suspect a failure, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
@@ -40,7 +40,7 @@ const ROUNDS: usize = 6;
 /// Attempts of a request at a replica that has just served one.
 const ATTEMPTS: usize = 4;
 
-/// What the calm period needs to know of a protocol.
+/// What the fault-free period needs to know of a protocol.
 pub trait Recovering: Protocol {
     /// The key that is written and read: by default that of most scripts, which the faults may have
     /// left locked.
@@ -65,7 +65,7 @@ pub trait Recovering: Protocol {
     }
 
     /// Whether replicas that suffice and reach each other serve even while they have links to
-    /// others that reach only some of them. Otherwise the calm period heals such a partial
+    /// others that reach only some of them. Otherwise the fault-free period heals such a partial
     /// partition.
     fn tolerates_partial_partitions(view: &View<'_, Self>) -> bool {
         let _ = view;
@@ -99,10 +99,10 @@ pub const REPLICAS_RECOVER: &str = "replicas-recover";
 pub const FINAL_READS_ARE_ALLOWED: &str = "final-reads-are-allowed";
 
 impl<P: Protocol> Property<P> {
-    /// Whether it is checked in a calm period.
+    /// Whether it is checked in a fault-free period.
     #[must_use]
-    pub fn needs_calm_period(&self) -> bool {
-        matches!(self.role, Role::CalmPeriod | Role::SharedInvariant)
+    pub fn needs_fault_free_period(&self) -> bool {
+        matches!(self.role, Role::FaultFreePeriod | Role::SharedInvariant)
     }
 
     /// Whether it is one of [`Self::INVARIANTS`]. A user's own property may have the same name.
@@ -119,28 +119,28 @@ impl<P: Recovering> Property<P> {
         /// the operator's changes.
         pub const MAKES_PROGRESS = invariant("makes-progress", |view| {
             !view.is_quiescent() || reach(view, Goal::Progress).is_ok()
-        }).with_role(Role::CalmPeriod);
+        }).with_role(Role::FaultFreePeriod);
 
         /// One replica goes on serving writes and reads, however few replicas run and whichever
         /// links stay cut.
         pub const SURVIVORS_SERVE = invariant("survivors-serve", |view| {
             !view.is_quiescent() || reach(view, Goal::Service).is_ok()
-        }).with_role(Role::CalmPeriod);
+        }).with_role(Role::FaultFreePeriod);
 
         /// Once faults end and enough members run, every replica serves or redirects each kind of
         /// request that the clients have sent, and the sessions that they have left.
         pub const EVERY_REPLICA_SERVES = invariant("every-replica-serves", |view| {
             !view.is_quiescent() || reach(view, Goal::FullService).is_ok()
-        }).with_role(Role::CalmPeriod);
+        }).with_role(Role::FaultFreePeriod);
 
         /// Once faults end and enough members run, the replicas catch up with each other.
         pub const REPLICAS_RECOVER = invariant("replicas-recover", |view| {
             !view.is_quiescent() || reach(view, Goal::Recovery).is_ok()
-        }).with_role(Role::CalmPeriod);
+        }).with_role(Role::FaultFreePeriod);
     }
 }
 
-/// The violation of `property` in words, if it is a property of the calm period that `view`
+/// The violation of `property` in words, if it is a property of the fault-free period that `view`
 /// violates.
 #[must_use]
 pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Violation> {
@@ -154,7 +154,7 @@ pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Vi
     Some(Violation { what, why: None })
 }
 
-/// Runs the calm period after `view`: in the erased cluster, if that is a typed view of one.
+/// Runs the fault-free period after `view`: in the erased cluster, if that is a typed view of one.
 pub(crate) fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(), String> {
     reach_with(view, goal, None)
 }
@@ -178,7 +178,7 @@ fn reach_with<P: Recovering>(
             serves_unrecovered: P::serves_unrecovered,
             data: data.map(|(typed, _)| typed),
         };
-        return (view.own().runs.calm)(view, goal, &rules);
+        return (view.own().runs.fault_free)(view, goal, &rules);
     };
     let rules = Rules::<Erased> {
         key,
@@ -192,15 +192,15 @@ fn reach_with<P: Recovering>(
         serves_unrecovered: |view| view.typed(P::serves_unrecovered),
         data: data.map(|(_, erased)| erased),
     };
-    (erased.own().runs.calm)(&erased, goal, &rules)
+    (erased.own().runs.fault_free)(&erased, goal, &rules)
 }
 
 impl<P: Protocol> Cluster<P> {
-    /// Whether the property with number `index` is true of a run that ends in `state`. A calm
+    /// Whether the property with number `index` is true of a run that ends in `state`. A fault-free
     /// period begins by losing the messages in flight, so it can follow any state.
     #[must_use]
     pub fn judge_end(&self, index: usize, state: &State<P>) -> bool {
-        if !self.properties[index].needs_calm_period() {
+        if !self.properties[index].needs_fault_free_period() {
             return self.judge(index, state);
         }
         self.judge_view(
@@ -209,61 +209,67 @@ impl<P: Protocol> Cluster<P> {
         )
     }
 
-    /// Runs the calm period after `view`, which is not a typed view.
-    pub(crate) fn calm_period(
+    /// Runs the fault-free period after `view`, which is not a typed view.
+    pub(crate) fn fault_free_period(
         view: &View<'_, P>,
         goal: Goal,
         rules: &Rules<P>,
     ) -> Result<(), String> {
-        let calm = || {
+        let fault_free = || {
             let places = view.ids().map(|id| view.place(id).clone()).collect();
-            Calm::new(view, rules, places).restarted(view, ReplicaSet::EMPTY)
+            FaultFreeRun::new(view, rules, places).restarted(view, ReplicaSet::EMPTY)
         };
         // A replica whose clock was set back keeps its promises for that much longer.
         let patient = || {
-            let mut calm = calm();
+            let mut fault_free = fault_free();
             if let back @ ..0 = view.environment().jump_ticks {
-                calm.run.wait(back.unsigned_abs().saturating_mul(view.clock_jumps().into()));
+                fault_free.run.wait(back.unsigned_abs().saturating_mul(view.clock_jumps().into()));
             }
-            calm
+            fault_free
         };
         match goal {
             Goal::Progress => progress(view, patient()),
             Goal::Service => {
-                let (mut calm, cut) = (calm(), view.own().cluster.environment.cut);
-                calm.run.cut(|from, to| cut.contain(from, to));
-                calm.trusted_by = FixedOrderRun::heard_by;
-                calm.serves_whoever_times_out_first(|calm| calm.serve(&[]))
+                let (mut fault_free, cut) = (fault_free(), view.own().cluster.environment.cut);
+                fault_free.run.cut(|from, to| cut.contain(from, to));
+                fault_free.trusted_by = FixedOrderRun::heard_by;
+                fault_free.serves_whoever_times_out_first(|fault_free| fault_free.serve(&[]))
             }
             Goal::Recovery => recovery(&mut patient()),
-            Goal::FullService => full_service::check(view, calm()),
-            Goal::FinalReads(reference) => final_reads::check(view, calm(), reference),
+            Goal::FullService => full_service::check(view, fault_free()),
+            Goal::FinalReads(reference) => final_reads::check(view, fault_free(), reference),
             Goal::Probe(check) => invariants::check(view, rules, check),
         }
     }
 }
 
-fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<(), String> {
+fn progress<P: Protocol>(
+    view: &View<'_, P>,
+    mut fault_free: FaultFreeRun<'_, P>,
+) -> Result<(), String> {
     let is_changed = scripts(view).any(|step| change(step).is_some());
-    if !calm.find_side(view) {
-        let running = named(calm.side);
+    if !fault_free.find_side(view) {
+        let running = named(fault_free.side);
         let said = format!("a change of members was accepted, and {running} are too few to go on");
         let is_to_blame = is_changed && !is_weakened(view) && !rightly_changed_nothing(view);
         return if is_to_blame { Err(said) } else { Ok(()) };
     }
     // A change is rightly refused where it would leave too few.
-    let is_whole = !is_weakened(view) && calm.side.len() + removed(view) == view.ids().count();
+    let is_whole =
+        !is_weakened(view) && fault_free.side.len() + removed(view) == view.ids().count();
     let changes = if is_changed && is_whole { open_changes(view) } else { Vec::new() };
-    calm.serves_whoever_times_out_first(|calm| {
-        let served = calm.serve(&changes);
+    fault_free.serves_whoever_times_out_first(|fault_free| {
+        let served = fault_free.serve(&changes);
         let is_wiped = may_be_wiped(view);
-        if served.is_ok() || !is_wiped && (calm.rules.suffice)(&calm.view(), calm.side) {
+        if served.is_ok()
+            || !is_wiped && (fault_free.rules.suffice)(&fault_free.view(), fault_free.side)
+        {
             return served;
         }
         // A replica may have found out only now that it must recover, and cannot help.
-        calm.side = calm.run.running();
-        if calm.find_side(view) {
-            calm.serve(&changes)
+        fault_free.side = fault_free.run.running();
+        if fault_free.find_side(view) {
+            fault_free.serve(&changes)
         } else if is_wiped {
             Ok(())
         } else {
@@ -272,24 +278,24 @@ fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<()
     })
 }
 
-fn recovery<P: Protocol>(calm: &mut Calm<'_, P>) -> Result<(), String> {
-    let is_over = |calm: &Calm<'_, P>| {
-        let now = calm.view();
-        (calm.rules.has_recovered)(&now) || !(calm.rules.suffice)(&now, calm.side)
+fn recovery<P: Protocol>(fault_free: &mut FaultFreeRun<'_, P>) -> Result<(), String> {
+    let is_over = |fault_free: &FaultFreeRun<'_, P>| {
+        let now = fault_free.view();
+        (fault_free.rules.has_recovered)(&now) || !(fault_free.rules.suffice)(&now, fault_free.side)
     };
-    let rounds = calm.rounds();
+    let rounds = fault_free.rounds();
     for _ in 0..rounds {
-        if is_over(calm) {
-            return calm.concluded(Ok(()));
+        if is_over(fault_free) {
+            return fault_free.concluded(Ok(()));
         }
-        calm.pass_time();
-        calm.time_out();
+        fault_free.pass_time();
+        fault_free.time_out();
     }
-    if is_over(calm) {
-        return calm.concluded(Ok(()));
+    if is_over(fault_free) {
+        return fault_free.concluded(Ok(()));
     }
-    let running = named(calm.side);
-    calm.concluded(Err(format!(
+    let running = named(fault_free.side);
+    fault_free.concluded(Err(format!(
         "the faults have ended, and after {rounds} rounds of timers {running} still differ or wait"
     )))
 }
@@ -353,12 +359,12 @@ pub(crate) fn named(replicas: ReplicaSet) -> String {
     format!("{} {}", if ids.len() == 1 { "replica" } else { "replicas" }, ids.join(", "))
 }
 
-/// A calm period under way.
+/// A fault-free period under way.
 #[derive(Clone)]
-pub(crate) struct Calm<'a, P: Protocol> {
+pub(crate) struct FaultFreeRun<'a, P: Protocol> {
     rules: &'a Rules<P>,
     run: FixedOrderRun<P>,
-    /// The record of what the property has read of the state before the calm period.
+    /// The record of what the property has read of the state before the fault-free period.
     origin: Option<&'a Watch>,
     /// The replicas that have to serve.
     side: ReplicaSet,
@@ -375,8 +381,8 @@ pub(crate) struct Calm<'a, P: Protocol> {
     client: ClientId,
 }
 
-impl<'a, P: Protocol> Calm<'a, P> {
-    /// The calm period after `view`, with its `places`, before any step. All links work.
+impl<'a, P: Protocol> FaultFreeRun<'a, P> {
+    /// The fault-free period after `view`, with its `places`, before any step. All links work.
     fn new(view: &View<'a, P>, rules: &'a Rules<P>, places: Vec<Place<P>>) -> Self {
         let own = view.own();
         let mut run = FixedOrderRun::with_places(own.cluster, own.state, places);
@@ -440,10 +446,10 @@ impl<'a, P: Protocol> Calm<'a, P> {
         serve: impl Fn(&mut Self) -> Result<(), String>,
     ) -> Result<(), String> {
         for first in self.side.iter() {
-            let mut calm = Calm { next: first, ..self.clone() };
-            let served = serve(&mut calm);
-            calm.concluded(served)?;
-            if !calm.has_timed_out {
+            let mut fault_free = FaultFreeRun { next: first, ..self.clone() };
+            let served = serve(&mut fault_free);
+            fault_free.concluded(served)?;
+            if !fault_free.has_timed_out {
                 break;
             }
         }
@@ -601,7 +607,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
         ROUNDS * self.timing().len().max(1)
     }
 
-    /// The result of the calm period: a handler's panic if there was one, or else `result`.
+    /// The result of the fault-free period: a handler's panic if there was one, or else `result`.
     fn concluded(&self, result: Result<(), String>) -> Result<(), String> {
         let result = match &self.run.state.panicked {
             Some(message) => Err(format!("after the faults, a handler panics: {message}")),
@@ -610,7 +616,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
         result.inspect_err(|_| {
             notes::note(|notes| {
                 notes.stuck_in = Some(Box::new(self.run.state.clone()));
-                notes.calm = self.run.recording.clone().map(|it| Box::new(it) as _);
+                notes.fault_free = self.run.recording.clone().map(|it| Box::new(it) as _);
             });
         })
     }

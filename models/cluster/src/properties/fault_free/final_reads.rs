@@ -13,23 +13,23 @@ use holdfast_contract::vocabulary::{
 };
 use holdfast_reference::{Reference, is_special, ttls};
 
-use super::{Calm, recovery};
+use super::{FaultFreeRun, recovery};
 use crate::model::fixed_order::is_success;
 use crate::properties::wrong_answer;
 use crate::{Ask, View};
 
-/// The calm period does not wait for longer TTLs.
+/// The fault-free period does not wait for longer TTLs.
 const LONGEST_TTL: u64 = 100_000;
 
 /// Passes if the cluster does not serve or recover, because other properties check that.
 pub(super) fn check<P: Protocol>(
     view: &View<'_, P>,
-    mut calm: Calm<'_, P>,
+    mut fault_free: FaultFreeRun<'_, P>,
     reference: Reference,
 ) -> Result<(), String> {
-    let clock = |calm: &Calm<'_, P>| calm.run.state.places[0].clock.0;
-    let (passed, start) = (u64::from(view.ticks_passed()), clock(&calm));
-    let now = |calm: &Calm<'_, P>| passed + clock(calm) - start;
+    let clock = |fault_free: &FaultFreeRun<'_, P>| fault_free.run.state.places[0].clock.0;
+    let (passed, start) = (u64::from(view.ticks_passed()), clock(&fault_free));
+    let now = |fault_free: &FaultFreeRun<'_, P>| passed + clock(fault_free) - start;
     let operations = || view.history().operations().map(|(_, record)| &record.operation);
     let keys = operations().flat_map(|it| it.keys().cloned().chain(Timed::of(it).map(|it| it.key)));
     let keys: BTreeSet<_> = keys.filter(|key| !is_special(key)).collect();
@@ -37,25 +37,29 @@ pub(super) fn check<P: Protocol>(
         operations().flat_map(ttls).filter(|it| *it <= LONGEST_TTL).chain([0]).collect();
     // The guarantees may rest on the quorums that the clients choose.
     if let Some(terms) = view.clients().first().and_then(|it| it.terms().next()) {
-        calm.run.terms = RequestOptions { context: None, ..terms };
+        fault_free.run.terms = RequestOptions { context: None, ..terms };
     }
     if reference.is_linearizable() {
-        check_without_each_replica(view, &calm, &keys, reference)?;
+        check_without_each_replica(view, &fault_free, &keys, reference)?;
     }
-    let Some(server) = calm.recovered_server().filter(|_| !keys.is_empty()) else { return Ok(()) };
+    let Some(server) = fault_free.recovered_server().filter(|_| !keys.is_empty()) else {
+        return Ok(());
+    };
 
-    let (mut history, recovered) = (view.history().clone(), now(&calm));
+    let (mut history, recovered) = (view.history().clone(), now(&fault_free));
     // This answer separates the final reads from the requests that are still open.
     let barrier = history.invoke(0, barrier());
     history.complete(barrier, Outcome::Done);
     // The tick before the end of a TTL shows a key that expires early.
     for wait in waits.iter().flat_map(|it| [it.saturating_sub(1), *it]).collect::<BTreeSet<_>>() {
-        calm.run.wait((recovered + wait).saturating_sub(now(&calm)));
+        fault_free.run.wait((recovered + wait).saturating_sub(now(&fault_free)));
         for key in keys.iter().cloned() {
             let read = Operation::Read { key };
-            let id = history.invoke_at(0, read.clone(), now(&calm));
-            if let Some(outcome) = calm.attempt(&read, server).ok().and(calm.run.answer()) {
-                history.complete_at(id, outcome, now(&calm), server, Token::default());
+            let id = history.invoke_at(0, read.clone(), now(&fault_free));
+            if let Some(outcome) =
+                fault_free.attempt(&read, server).ok().and(fault_free.run.answer())
+            {
+                history.complete_at(id, outcome, now(&fault_free), server, Token::default());
             }
         }
     }
@@ -63,7 +67,7 @@ pub(super) fn check<P: Protocol>(
     wrong_answer::check(reference.recovered_before(reads[0].invoked, recovered), &history).or_else(
         |why| {
             let until = if waits.len() > 1 { " until all TTLs have ended" } else { "" };
-            calm.fails(format!(
+            fault_free.fails(format!(
                 "the cluster recovers, and every key is read at {server}{until}: {why}"
             ))
         },
@@ -73,19 +77,21 @@ pub(super) fn check<P: Protocol>(
 /// No timer fires, so a replica that cannot answer at once is passed over.
 fn check_without_each_replica<P: Protocol>(
     view: &View<'_, P>,
-    calm: &Calm<'_, P>,
+    fault_free: &FaultFreeRun<'_, P>,
     keys: &BTreeSet<Key>,
     reference: Reference,
 ) -> Result<(), String> {
     let (now, mut checked) = (u64::from(view.ticks_passed()), vec![Vec::new()]);
-    for absent in calm.side.iter() {
-        let mut calm = Calm { side: calm.side.without(absent), ..calm.clone() };
-        if !(calm.rules.suffice)(&calm.view(), calm.side) {
+    for absent in fault_free.side.iter() {
+        let mut fault_free =
+            FaultFreeRun { side: fault_free.side.without(absent), ..fault_free.clone() };
+        if !(fault_free.rules.suffice)(&fault_free.view(), fault_free.side) {
             continue;
         }
-        calm.run.cut(|from, to| (from == absent) != (to == absent));
+        fault_free.run.cut(|from, to| (from == absent) != (to == absent));
         let reads = keys.iter().map(|key| Operation::Read { key: key.clone() });
-        let answers = Vec::from_iter(reads.map_while(|it| Some((calm.first_answer(&it)?, it))));
+        let answers =
+            Vec::from_iter(reads.map_while(|it| Some((fault_free.first_answer(&it)?, it))));
         if checked.contains(&answers) {
             continue;
         }
@@ -96,7 +102,7 @@ fn check_without_each_replica<P: Protocol>(
             history.complete_at(id, outcome, now, ReplicaId(0), Token::default());
         }
         wrong_answer::check(reference, &history).or_else(|why| {
-            calm.fails(format!("{absent} is cut off, and every key is read: {why}"))
+            fault_free.fails(format!("{absent} is cut off, and every key is read: {why}"))
         })?;
         checked.push(answers);
     }
@@ -108,7 +114,7 @@ fn barrier() -> Operation {
     Ask::Write("final", "reads").operation()
 }
 
-impl<P: Protocol> Calm<'_, P> {
+impl<P: Protocol> FaultFreeRun<'_, P> {
     /// The answer of the first replica at which `operation` succeeds.
     fn first_answer(&mut self, operation: &Operation) -> Option<Outcome> {
         self.side.iter().find_map(|replica| self.ask(operation.clone(), replica).filter(is_success))

@@ -1,4 +1,4 @@
-//! Narrates the calm period in which a property fails.
+//! Narrates the fault-free period in which a property fails.
 //!
 //! Such a property is violated in a state of the search, but the failover and the failing request
 //! happen later, inside the predicate. This module evaluates the predicate once more, and keeps the
@@ -8,37 +8,37 @@
 use crate::inspection::notes;
 use crate::invariants::INTERSECTION;
 use crate::model::recording::{Event, Recording};
-use crate::properties::calm::named;
+use crate::properties::fault_free::named;
 use crate::traces::rows::{heard, rows_with};
 use crate::traces::titles::with_titles;
 use crate::traces::trace::{FAULTS_END, label, moment, sent_by, title};
 use crate::{Action, Address, Body, Cluster, Judge, Moment, Narrate, Property, Row, State, Story};
 use holdfast_contract::vocabulary::{ClientId, ReplicaSet};
 
-/// Of a long calm period, so many steps are shown at its beginning and at its end.
+/// Of a long fault-free period, so many steps are shown at its beginning and at its end.
 const FIRST: usize = 12;
 const LAST: usize = 24;
 
-/// A step of a calm period, with the replicas and the clients after it.
+/// A step of a fault-free period, with the replicas and the clients after it.
 #[derive(Clone, Debug)]
-pub(crate) struct CalmStep {
+pub(crate) struct FaultFreeStep {
     pub(crate) moment: Moment,
     pub(crate) replicas: Vec<Row>,
     pub(crate) clients: Vec<Vec<String>>,
 }
 
-/// Appends the calm period after `end` in which `property` fails, if there is one.
+/// Appends the fault-free period after `end` in which `property` fails, if there is one.
 pub fn finish<P: Narrate>(
     story: &mut Story,
     cluster: &Cluster<P>,
     property: &Property<P>,
     end: &State<P>,
 ) {
-    story.append(&calm_steps(cluster, property, end, story.moments.len()));
+    story.append(&fault_free_steps(cluster, property, end, story.moments.len()));
 }
 
 impl Story {
-    pub(crate) fn append(&mut self, steps: &[CalmStep]) {
+    pub(crate) fn append(&mut self, steps: &[FaultFreeStep]) {
         self.moments.extend(steps.iter().map(|it| it.moment.clone()));
         let mut places = steps.iter().filter_map(|it| it.moment.place);
         if let Some(client @ Address::Client(id)) =
@@ -50,20 +50,21 @@ impl Story {
     }
 }
 
-/// The steps of that calm period, which follow so many `earlier` steps.
-pub(crate) fn calm_steps<P: Narrate>(
+/// The steps of that fault-free period, which follow so many `earlier` steps.
+pub(crate) fn fault_free_steps<P: Narrate>(
     cluster: &Cluster<P>,
     property: &Property<P>,
     end: &State<P>,
     earlier: usize,
-) -> Vec<CalmStep> {
+) -> Vec<FaultFreeStep> {
     let is_of_a_state = matches!(property.judge, Judge::Invariant(_)) && !property.is_refinement();
     if !is_of_a_state || end.panicked.is_some() {
         return Vec::new();
     }
     let (alone, mut holds) = (Cluster { properties: vec![*property], ..cluster.clone() }, false);
     let notes = notes::collected(|| holds = alone.judge_end(0, end));
-    let Some(events) = notes.calm.as_ref().and_then(|it| it.downcast_ref()).filter(|_| !holds)
+    let Some(events) =
+        notes.fault_free.as_ref().and_then(|it| it.downcast_ref()).filter(|_| !holds)
     else {
         return Vec::new();
     };
@@ -73,13 +74,13 @@ pub(crate) fn calm_steps<P: Narrate>(
 struct Narrator<'a, P: Narrate> {
     cluster: &'a Cluster<P>,
     property: &'static str,
-    /// The state before the calm period.
+    /// The state before the fault-free period.
     end: &'a State<P>,
     events: &'a Recording<P>,
 }
 
 impl<P: Narrate> Narrator<'_, P> {
-    fn steps(&self, earlier: usize) -> Vec<CalmStep> {
+    fn steps(&self, earlier: usize) -> Vec<FaultFreeStep> {
         let kept = self.kept();
         let omitted = match kept.len() {
             length if length > FIRST + LAST + 1 => FIRST..length - LAST,
@@ -242,7 +243,7 @@ impl<P: Narrate> Narrator<'_, P> {
         requests
     }
 
-    /// Each request of a calm period has its own client, and they all share one column.
+    /// Each request of a fault-free period has its own client, and they all share one column.
     fn column(&self, address: Address) -> Address {
         match address {
             Address::Client(_) => Address::Client(ClientId(self.cluster.clients.len() as u64)),
@@ -250,7 +251,7 @@ impl<P: Narrate> Narrator<'_, P> {
         }
     }
 
-    fn step(&self, moment: Moment, at: usize) -> CalmStep {
+    fn step(&self, moment: Moment, at: usize) -> FaultFreeStep {
         let mut state = self.events[at].1.clone();
         // A replica that is cut off goes on running, but none of its steps would matter.
         if let Some(Event::Isolate(absent)) = self.events.get(1).map(|it| &it.0) {
@@ -268,7 +269,11 @@ impl<P: Narrate> Narrator<'_, P> {
             let Body::Request(request) = &envelope.body else { return None };
             Some(request.operation.clone())
         });
-        CalmStep { moment, replicas: rows_with(self.cluster, &state, probes.collect()), clients }
+        FaultFreeStep {
+            moment,
+            replicas: rows_with(self.cluster, &state, probes.collect()),
+            clients,
+        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! The states at which a calm period begins or pauses, and what reads find there.
+//! The states at which a fault-free period begins or pauses, and what reads find there.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet};
 /// The items of a protocol's `Rules` that may differ between the states of one search.
 pub(super) type Pace = (u64, bool);
 
-/// Everything that the beginning of a calm period reads.
+/// Everything that the beginning of a fault-free period reads.
 #[derive(PartialEq, Eq, Hash)]
 pub(super) struct Start<P: Protocol> {
     /// Nothing is kept of a replica that is cut off, so that its state cannot matter to the others.
@@ -19,7 +19,7 @@ pub(super) struct Start<P: Protocol> {
     pub(super) pace: Pace,
 }
 
-/// Everything that the rest of a calm period reads, besides the history.
+/// Everything that the rest of a fault-free period reads, besides the history.
 #[derive(PartialEq, Eq, Hash)]
 pub(super) struct Paused<P: Protocol> {
     pub(super) run: RunState<P>,
@@ -31,14 +31,14 @@ pub(super) struct Paused<P: Protocol> {
     pub(super) pace: Pace,
 }
 
-/// A calm period between two steps.
+/// A fault-free period between two steps.
 #[derive(Clone)]
 pub(super) struct Pause<P: Protocol> {
     pub(super) state: Shared<Paused<P>>,
     pub(super) recording: Option<Recording<P>>,
 }
 
-/// The ends of several calm periods.
+/// The ends of several fault-free periods.
 pub(super) type Pauses<P> = Arc<[Pause<P>]>;
 
 /// What the replicas of one side answer to a read.

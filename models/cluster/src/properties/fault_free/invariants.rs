@@ -2,7 +2,7 @@
 //!
 //! A predicate asks the running code. It takes a reachable state, loses the messages in flight, and
 //! lets the replicas run without further faults until they have settled. That run is the
-//! [calm period](super). The predicate then reads as a client would, and
+//! [fault-free period](super). The predicate then reads as a client would, and
 //! [the reference](holdfast_reference::missing_update) says whether an update is missing.
 
 use holdfast_contract::protocol::Protocol;

@@ -1,11 +1,12 @@
-//! Runs the calm periods of a probe: lets some replicas settle, and sends them requests. Each run
-//! ends in a [`Pause`], from which several requests can be tried. A search computes each run once.
+//! Runs the fault-free periods of a probe: lets some replicas settle, and sends them requests. Each
+//! run ends in a [`Pause`], from which several requests can be tried. A search computes each run
+//! once.
 
 use std::hash::Hash;
 
 use super::cache::{Cache, Table};
 use super::pause::{Pace, Pause, Paused, Pauses, Start};
-use super::{ATTEMPTS, Calm, subsets};
+use super::{ATTEMPTS, FaultFreeRun, subsets};
 use crate::inspection::notes;
 use crate::model::fixed_order::FixedOrderRun;
 use crate::model::recording::Event;
@@ -15,7 +16,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Context, Operation, ReplicaId, ReplicaSet};
 use holdfast_reference::consistency::History;
 
-/// The calm periods that start from one state.
+/// The fault-free periods that start from one state.
 pub(super) struct Periods<'a, P: Protocol> {
     pub(super) view: &'a View<'a, P>,
     rules: &'a Rules<P>,
@@ -99,9 +100,9 @@ impl<'a, P: Protocol> Periods<'a, P> {
     pub(super) fn settle(&self, side: ReplicaSet) -> Pauses<P> {
         let absent = self.survivors().difference(side);
         let settled = |first| {
-            let calm = self.begin(absent, first);
-            let rounds = calm.rounds();
-            self.settled(calm, rounds)
+            let fault_free = self.begin(absent, first);
+            let rounds = fault_free.rounds();
+            self.settled(fault_free, rounds)
         };
         let for_each_first = || {
             let mut firsts = side.iter();
@@ -135,33 +136,33 @@ impl<'a, P: Protocol> Periods<'a, P> {
         (self.rules.ticks_per_round, self.rules.tolerates_partial_partitions)
     }
 
-    fn begin(&self, absent: ReplicaSet, next: ReplicaId) -> Calm<'_, P> {
-        let mut calm = Calm::new(self.view, self.rules, self.places(absent));
+    fn begin(&self, absent: ReplicaSet, next: ReplicaId) -> FaultFreeRun<'_, P> {
+        let mut fault_free = FaultFreeRun::new(self.view, self.rules, self.places(absent));
         if !absent.is_empty() {
-            calm.run.record(|| Event::Isolate(absent));
+            fault_free.run.record(|| Event::Isolate(absent));
         }
         // A probe starts from any state, and a search does not show it the notices in flight.
-        calm.run.repeat_notices();
+        fault_free.run.repeat_notices();
         // The guarantees may rest on the read quorum that the clients choose.
-        calm.run.terms.read_quorum = self.view.terms().next().and_then(|it| it.read_quorum);
-        Calm { next, origin: Some(&self.watch), ..calm.restarted(self.view, absent) }
+        fault_free.run.terms.read_quorum = self.view.terms().next().and_then(|it| it.read_quorum);
+        FaultFreeRun { next, origin: Some(&self.watch), ..fault_free.restarted(self.view, absent) }
     }
 
     /// Runs up to so many `rounds`, until the replicas are idle and have recovered.
-    fn settled(&self, mut calm: Calm<'_, P>, rounds: usize) -> Pause<P> {
+    fn settled(&self, mut fault_free: FaultFreeRun<'_, P>, rounds: usize) -> Pause<P> {
         if rounds == 0 {
             // The last timeout may have elected a leader, whose heartbeat carries its commit index.
-            calm.pass_time();
-            calm.pass_on_panic();
-            return self.pause(calm);
+            fault_free.pass_time();
+            fault_free.pass_on_panic();
+            return self.pause(fault_free);
         }
-        if !calm.round() && (self.rules.has_recovered)(&calm.view()) {
-            return self.pause(calm);
+        if !fault_free.round() && (self.rules.has_recovered)(&fault_free.view()) {
+            return self.pause(fault_free);
         }
         // Runs from different states often meet after a round.
-        let question = self.cache.map(|_| (self.paused(&calm), rounds - 1));
+        let question = self.cache.map(|_| (self.paused(&fault_free), rounds - 1));
         let question = || question.expect("only a cache asks for it");
-        self.recall(|it| &it.rounds, question, || self.settled(calm, rounds - 1))
+        self.recall(|it| &it.rounds, question, || self.settled(fault_free, rounds - 1))
     }
 
     /// The run in which a new client has asked `replica` after `pause`, and waited for its answer.
@@ -176,24 +177,24 @@ impl<'a, P: Protocol> Periods<'a, P> {
             |it| &it.requests,
             question,
             || {
-                let mut calm = self.resume(pause);
+                let mut fault_free = self.resume(pause);
                 // Only a read with a causal context shows all siblings.
-                calm.run.terms.context = Some(Context::default());
-                calm.ask(operation.clone(), replica);
+                fault_free.run.terms.context = Some(Context::default());
+                fault_free.ask(operation.clone(), replica);
                 for _ in 0..ATTEMPTS {
-                    if calm.run.answer().is_none() {
-                        calm.round();
+                    if fault_free.run.answer().is_none() {
+                        fault_free.round();
                     }
                 }
-                calm.pass_on_panic();
-                self.pause(calm)
+                fault_free.pass_on_panic();
+                self.pause(fault_free)
             },
         )
     }
 
-    fn paused(&self, calm: &Calm<'_, P>) -> Paused<P> {
+    fn paused(&self, fault_free: &FaultFreeRun<'_, P>) -> Paused<P> {
         // A probe never changes the fields that are skipped here.
-        let Calm {
+        let FaultFreeRun {
             rules: _,
             origin: _,
             first_asked: _,
@@ -204,22 +205,22 @@ impl<'a, P: Protocol> Periods<'a, P> {
             has_timed_out,
             turns,
             client,
-        } = *calm;
+        } = *fault_free;
         Paused { run: run.saved(), side, next, has_timed_out, turns, client, pace: self.pace() }
     }
 
-    fn pause(&self, calm: Calm<'_, P>) -> Pause<P> {
-        Pause { state: Shared::new(self.paused(&calm)), recording: calm.run.recording }
+    fn pause(&self, fault_free: FaultFreeRun<'_, P>) -> Pause<P> {
+        Pause { state: Shared::new(self.paused(&fault_free)), recording: fault_free.run.recording }
     }
 
-    pub(super) fn resume(&self, pause: &Pause<P>) -> Calm<'_, P> {
+    pub(super) fn resume(&self, pause: &Pause<P>) -> FaultFreeRun<'_, P> {
         let Paused { ref run, side, next, has_timed_out, turns, client, pace: _ } = *pause.state;
         let own = self.view.own();
         let mut run = FixedOrderRun::resumed(own.cluster, own.state, run.clone());
         run.recording.clone_from(&pause.recording);
         let (rules, origin) = (self.rules, Some(&self.watch));
         let (first_asked, trusted_by) = (ReplicaId(0), FixedOrderRun::side_of);
-        Calm {
+        FaultFreeRun {
             rules,
             run,
             origin,
@@ -234,7 +235,7 @@ impl<'a, P: Protocol> Periods<'a, P> {
     }
 }
 
-impl<P: Protocol> Calm<'_, P> {
+impl<P: Protocol> FaultFreeRun<'_, P> {
     /// Lets time pass and one replica time out. Returns whether anything has happened.
     fn round(&mut self) -> bool {
         let (before, turns) = (self.run.state.places.clone(), self.turns);

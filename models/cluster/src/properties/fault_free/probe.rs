@@ -88,13 +88,13 @@ pub(crate) fn passes<P: Replicated>(view: &View<'_, P>, check: Check) -> bool {
         keeps_siblings,
         takes_only_seen,
         resets_locally,
-        cache: view.erased().and_then(|it| it.protocol().calm_periods.clone()),
+        cache: view.erased().and_then(|it| it.protocol().fault_free_periods.clone()),
     };
     let result = reach_with(view, Goal::Probe(check), Some((typed, erased)));
     result.map_err(|why| notes::note(|it| (it.violation, it.objection) = (Some(why), None))).is_ok()
 }
 
-/// A state from which calm periods start, with the keys to try in them.
+/// A state from which fault-free periods start, with the keys to try in them.
 pub(super) struct Probe<'a, P: Protocol> {
     pub(super) periods: Periods<'a, P>,
     pub(super) data: &'a Data<P>,
@@ -125,8 +125,9 @@ impl<'a, P: Protocol> Probe<'a, P> {
     }
 
     fn read_anew(&self, pause: &Pause<P>, key: &Key) -> Reads<P> {
-        let (calm, mut reads) = (self.periods.resume(pause), Reads::Unanswered(None));
-        let copies = calm.side.iter().map(|id| (id, (self.data.copy)(&calm.view(), id, key)));
+        let (fault_free, mut reads) = (self.periods.resume(pause), Reads::Unanswered(None));
+        let copies =
+            fault_free.side.iter().map(|id| (id, (self.data.copy)(&fault_free.view(), id, key)));
         let all = Vec::from_iter(copies);
         for (replica, own) in
             all.iter().filter(|(_, it)| it.is_some() || self.data.has_read_quorums)
@@ -149,7 +150,7 @@ impl<'a, P: Protocol> Probe<'a, P> {
             let tombstone = siblings.find(|it| **it == Outcome::Found(None));
             let versions = Vec::from_iter([answer].into_iter().chain(tombstone).cloned());
             if let Some(update) = self.missing(key, &versions) {
-                let absent = self.periods.survivors().difference(calm.side);
+                let absent = self.periods.survivors().difference(fault_free.side);
                 let when = match absent.is_empty() {
                     true => "once faults end".to_owned(),
                     false => format!("without {}", named(absent)),
@@ -215,8 +216,9 @@ impl<'a, P: Protocol> Probe<'a, P> {
 
     /// Whether too few replicas run to serve, and they accept no write of `key`.
     pub(super) fn is_stalled(&self, pause: &Pause<P>, key: &Key) -> bool {
-        let calm = self.periods.resume(pause);
-        !(calm.rules.suffice)(&calm.view(), calm.side) && self.write(pause, key).is_err()
+        let fault_free = self.periods.resume(pause);
+        !(fault_free.rules.suffice)(&fault_free.view(), fault_free.side)
+            && self.write(pause, key).is_err()
     }
 
     /// The run in which some replica accepts a write of `key`, or else the first that was tried.

@@ -9,18 +9,23 @@ use holdfast_contract::vocabulary::{
     Operation, Outcome, Refusal, ReplicaId, RequestOptions, Token,
 };
 
-use super::{Answer, Calm, recovery};
+use super::{Answer, FaultFreeRun, recovery};
 use crate::{Conditions, View};
 
 /// Passes if the cluster cannot serve because it does not recover. Other properties check that.
-pub(super) fn check<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<(), String> {
-    let has_recovered = calm.recovered_server().is_some();
-    let (rules, now) = (calm.rules, calm.view());
-    if !(has_recovered || (rules.suffice)(&now, calm.side) && (rules.serves_unrecovered)(&now)) {
+pub(super) fn check<P: Protocol>(
+    view: &View<'_, P>,
+    mut fault_free: FaultFreeRun<'_, P>,
+) -> Result<(), String> {
+    let has_recovered = fault_free.recovered_server().is_some();
+    let (rules, now) = (fault_free.rules, fault_free.view());
+    if !(has_recovered
+        || (rules.suffice)(&now, fault_free.side) && (rules.serves_unrecovered)(&now))
+    {
         return Ok(());
     }
     // A replica may have to give up on a lost peer before it serves.
-    calm.side.iter().for_each(|_| calm.time_out());
+    fault_free.side.iter().for_each(|_| fault_free.time_out());
     // A session may rightly be refused if it has seen an update that only a lost machine had.
     let has_lost_machine = Conditions::of(view.environment(), view.clients()).lost() > 0;
     for (session, client) in view.history().sessions().iter().zip(view.client_states()) {
@@ -28,27 +33,27 @@ pub(super) fn check<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> R
             continue;
         };
         if !has_lost_machine {
-            calm.run.token = client.token;
-            calm.run.terms = RequestOptions {
+            fault_free.run.token = client.token;
+            fault_free.run.terms = RequestOptions {
                 context: client.contexts.get(key).cloned(),
                 ..RequestOptions::default()
             };
         }
-        calm.serve_everywhere(&Operation::Read { key: key.clone() })?;
+        fault_free.serve_everywhere(&Operation::Read { key: key.clone() })?;
     }
-    (calm.run.token, calm.run.terms) = (Token::default(), RequestOptions::default());
+    (fault_free.run.token, fault_free.run.terms) = (Token::default(), RequestOptions::default());
     let mut kinds: Vec<&Operation> = Vec::new();
     for (_, record) in view.history().acknowledged_updates() {
         if kinds.iter().all(|it| discriminant(*it) != discriminant(&record.operation)) {
             kinds.push(&record.operation);
-            calm.serve_everywhere(&record.operation)?;
+            fault_free.serve_everywhere(&record.operation)?;
         }
     }
     // These updates have to reach all replicas, too.
-    if has_recovered { recovery(&mut calm) } else { Ok(()) }
+    if has_recovered { recovery(&mut fault_free) } else { Ok(()) }
 }
 
-impl<P: Protocol> Calm<'_, P> {
+impl<P: Protocol> FaultFreeRun<'_, P> {
     fn serve_everywhere(&mut self, operation: &Operation) -> Result<(), String> {
         self.side.iter().try_for_each(|replica| {
             let served = self.serve_at(operation, replica).map_err(|answer| {

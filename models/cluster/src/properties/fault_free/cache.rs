@@ -1,5 +1,5 @@
-//! Caches the calm periods that the three invariants run. Most states of a search differ only in
-//! what a calm period discards or soon overwrites, so the same runs recur again and again.
+//! Caches the fault-free periods that the three invariants run. Most states of a search differ only
+//! in what a fault-free period discards or soon overwrites, so the same runs recur again and again.
 //!
 //! A key has everything that its run reads. The scenario is the same for a whole cache. The
 //! clients' history is part of a key only if the run has read it, which the run's view observes.
@@ -22,7 +22,7 @@ const MOST_ENTRIES: usize = 1 << 17;
 /// A paused state, which is hashed only once.
 type At<P> = Shared<Paused<P>>;
 
-/// The results of the calm periods of one scenario.
+/// The results of the fault-free periods of one scenario.
 pub(crate) struct Cache<P: Protocol> {
     environment: Environment,
     clients: &'static [Client],
