@@ -5,8 +5,8 @@ use std::path::Path;
 
 use holdfast_models::single_leader::{Message, PersistentState};
 use holdfast_models::vocabulary::{
-    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, ReplicaId,
-    ReplicaSet, Request, RequestId, Value,
+    ClientId, Command, Epoch, Key, LogEntry, LogId, LogPosition, Operation, ReplicaId, ReplicaSet,
+    Request, RequestId, Value,
 };
 use holdfast_node::config::{Cluster, Keys, Secret};
 use holdfast_node::digest::digest;
@@ -69,7 +69,7 @@ pub(crate) fn shop_with(protocol: &str, policies: &str) -> Cluster {
 pub(crate) fn first_entry() -> Message {
     let command =
         Command::Update { client: ClientId(7), request: RequestId(1), operation: write() };
-    let (epoch, previous, commit) = (Epoch(1), LogMark::default(), LogPosition::ZERO);
+    let (epoch, previous, commit) = (Epoch(1), LogId::default(), LogPosition::ZERO);
     Message::Append {
         epoch,
         previous,

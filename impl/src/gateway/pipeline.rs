@@ -76,7 +76,7 @@ pub(super) struct Pipeline {
     pub(super) is_tight: bool,
     /// The number of entries at the front whose responses are final, and their last mark.
     settled: usize,
-    settled_mark: u64,
+    settled_id: u64,
     pub(super) read_order: ReadOrder,
     /// Whether the node has so many operations under way that only [`RUNNING`] reads overlap.
     pub(super) is_crowded: bool,

@@ -3,8 +3,8 @@
 
 use holdfast_models::single_leader::{Message, Registry, SingleLeader};
 use holdfast_models::vocabulary::{
-    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, ReplicaId,
-    ReplicaSet, RequestId, StateMachine, Timestamp, Value,
+    ClientId, Command, Epoch, Key, LogEntry, LogId, LogPosition, Operation, ReplicaId, ReplicaSet,
+    RequestId, StateMachine, Timestamp, Value,
 };
 
 use super::Hosted;
@@ -34,7 +34,7 @@ fn entries() -> Vec<LogEntry> {
 
 fn messages() -> Vec<Message> {
     let (epoch, position, incarnation) = (Epoch(2), LogPosition(300), 1);
-    let previous = LogMark { epoch, position };
+    let previous = LogId { epoch, position };
     let (round, asked_at, members) = (7, Timestamp(1 << 40), ReplicaSet::first(3));
     let mut snapshot = StateMachine::new(members);
     entries().iter().for_each(|entry| snapshot.apply(entry));

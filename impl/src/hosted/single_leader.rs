@@ -60,7 +60,7 @@ impl Hosted for SingleLeader {
     fn used_numbers(persistent: &Self::Durable, me: ReplicaId) -> Option<u64> {
         let durable = persistent.durable()?;
         let epoch =
-            if durable.vote.is_some() { durable.epoch } else { durable.log.last_mark().epoch };
+            if durable.vote.is_some() { durable.epoch } else { durable.log.last_id().epoch };
         // The first epoch has no election, so only its leader can use it twice.
         Some(if epoch == FIRST_EPOCH && me != FIRST_LEADER { 0 } else { epoch.0 })
     }

@@ -156,7 +156,7 @@ pub(super) fn persistent(policy: &SingleLeader, epochs: &[u64]) -> Durable {
 pub(super) fn log(epochs: &[u64]) -> Log {
     let mut log = Log::default();
     for epoch in epochs {
-        let begins = log.last_mark().epoch < Epoch(*epoch) && *epoch > 1;
+        let begins = log.last_id().epoch < Epoch(*epoch) && *epoch > 1;
         let next = log.last_position().next().0;
         log.append(if begins { opened(*epoch) } else { written(*epoch, next) });
     }

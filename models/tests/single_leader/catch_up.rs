@@ -1,7 +1,9 @@
 //! These tests cover snapshots and log compaction.
 
 use super::bench::{Bench, Effects, Inspect, Roles, compacted, compacted_follower, says};
-use super::messages::{append, appended, at, done, mark, not_appended, opened, to, vote, written};
+use super::messages::{
+    append, appended, at, done, log_id, not_appended, opened, to, vote, written,
+};
 use holdfast_contract::vocabulary::Epoch;
 use holdfast_single_leader::{AckRule, Message, ReadRule, SingleLeader, Timer, Visibility};
 
@@ -24,9 +26,9 @@ fn snapshot(epoch: u64, epochs: &[u64], base: u64, commit: u64) -> Message {
 fn truncated_entries_are_not_compacted() {
     let policy = SingleLeader { compact_keeping: 2, ack: AckRule::Asynchronous, ..compacting(2) };
     let mut bench = Bench::start(policy, 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 2));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1), written(1, 2)], 2));
     assert!(bench.replica().compacts_to.is_some());
-    bench.receive(2, append(2, mark(1, 1), &[opened(2)], 1));
+    bench.receive(2, append(2, log_id(1, 1), &[opened(2)], 1));
     assert_eq!(bench.replica().compacts_to, None);
 }
 
@@ -36,15 +38,15 @@ fn only_acknowledged_entries_are_compacted() {
     let mut bench =
         Bench::leader(SingleLeader { visibility: Visibility::Appended, ..compacting(1) }, 1);
     assert_eq!(bench.positions(), (0, 1));
-    assert_eq!(bench.replica().durable.log.base(), mark(0, 0));
+    assert_eq!(bench.replica().durable.log.base(), log_id(0, 0));
     bench.receive(1, appended(1, 1));
-    assert_eq!(bench.replica().durable.log.base(), mark(1, 1));
+    assert_eq!(bench.replica().durable.log.base(), log_id(1, 1));
 }
 
 #[test]
 fn a_snapshot_acknowledges_nothing_beyond_its_own_log() {
     let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2), written(1, 3)], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1), written(1, 2), written(1, 3)], 0));
     bench.receive(0, snapshot(1, &[1, 1], 1, 3));
     assert_eq!(bench.positions(), (2, 2));
 }
@@ -53,7 +55,7 @@ fn a_snapshot_acknowledges_nothing_beyond_its_own_log() {
 #[test]
 fn a_late_snapshot_does_not_truncate_the_log() {
     let mut bench = Bench::follower(MAJORITY, &[1, 1, 1]);
-    bench.receive(0, append(1, mark(1, 3), &[], 3));
+    bench.receive(0, append(1, log_id(1, 3), &[], 3));
     let effects = bench.receive(0, snapshot(1, &[1, 1], 1, 1));
     assert_eq!(effects, says(appended(1, 2)));
     assert_eq!(bench.epochs(), [1, 1, 1]);
@@ -73,13 +75,13 @@ fn entries_that_end_before_the_base_are_not_assumed_to_match_compacted_ones() {
     let everything = [to(0, not_appended(3, None))];
     let from_base = [to(0, not_appended(3, Some(3)))];
     let mut bench = compacted_follower(MAJORITY, 3, &[1, 1, 1], 3);
-    assert_eq!(bench.receive(0, append(3, mark(1, 1), &[opened(3)], 0)).send, everything);
-    assert_eq!(bench.receive(0, append(3, mark(3, 2), &[], 0)).send, everything);
+    assert_eq!(bench.receive(0, append(3, log_id(1, 1), &[opened(3)], 0)).send, everything);
+    assert_eq!(bench.receive(0, append(3, log_id(3, 2), &[], 0)).send, everything);
     let mut bench = compacted_follower(MAJORITY, 3, &[1, 1, 2], 3);
-    assert_eq!(bench.receive(0, append(3, mark(1, 1), &[], 0)).send, from_base);
-    assert_eq!(bench.receive(0, append(3, mark(2, 1), &[], 0)).send, [to(0, appended(3, 1))]);
+    assert_eq!(bench.receive(0, append(3, log_id(1, 1), &[], 0)).send, from_base);
+    assert_eq!(bench.receive(0, append(3, log_id(2, 1), &[], 0)).send, [to(0, appended(3, 1))]);
     let mut bench = compacted_follower(MAJORITY, 3, &[1, 1, 3], 3);
-    assert_eq!(bench.receive(0, append(3, mark(1, 1), &[], 0)).send, [to(0, appended(3, 1))]);
+    assert_eq!(bench.receive(0, append(3, log_id(1, 1), &[], 0)).send, [to(0, appended(3, 1))]);
 }
 
 #[test]
@@ -87,11 +89,11 @@ fn entries_that_reach_the_base_are_compared_there() {
     let everything = [to(0, not_appended(3, None))];
     let mut bench = compacted_follower(MAJORITY, 3, &[1, 1], 2);
     let same = [written(1, 1), written(1, 2), opened(3)];
-    assert_eq!(bench.receive(0, append(3, mark(0, 0), &same, 0)).send, [to(0, appended(3, 3))]);
+    assert_eq!(bench.receive(0, append(3, log_id(0, 0), &same, 0)).send, [to(0, appended(3, 3))]);
     let mut bench = compacted_follower(MAJORITY, 3, &[1, 1], 2);
     let other = [written(1, 1), opened(2), opened(3)];
-    assert_eq!(bench.receive(0, append(3, mark(0, 0), &other, 0)).send, everything);
-    assert_eq!(bench.receive(0, append(3, mark(2, 2), &[opened(3)], 0)).send, everything);
+    assert_eq!(bench.receive(0, append(3, log_id(0, 0), &other, 0)).send, everything);
+    assert_eq!(bench.receive(0, append(3, log_id(2, 2), &[opened(3)], 0)).send, everything);
     assert!(bench.epochs().is_empty());
 }
 

@@ -4,7 +4,7 @@
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use super::bench::{Bench, Inspect, Roles};
-use super::messages::{append, appended, asked, confirmed, mark, value};
+use super::messages::{append, appended, asked, confirmed, log_id, value};
 use holdfast_contract::bench::outcome;
 use holdfast_contract::protocol::Readings;
 use holdfast_contract::vocabulary::{
@@ -48,7 +48,7 @@ fn cluster_time(bench: &Bench, now: u64) -> Option<u64> {
 fn follower_since(now: u64) -> Bench {
     let mut bench = Bench::follower(POLICY, &[]);
     bench.now = Timestamp(now);
-    bench.receive(0, append(1, mark(0, 0), &[stamped(1, 1, 10)], 1));
+    bench.receive(0, append(1, log_id(0, 0), &[stamped(1, 1, 10)], 1));
     bench
 }
 
@@ -56,7 +56,7 @@ fn follower_since(now: u64) -> Bench {
 fn the_cluster_time_goes_on_while_no_timestamp_is_logged() {
     let mut bench = follower_since(100);
     bench.now = Timestamp(105);
-    bench.receive(0, append(1, mark(1, 1), &[], 1));
+    bench.receive(0, append(1, log_id(1, 1), &[], 1));
     assert_eq!(cluster_time(&bench, 107), Some(17));
 }
 
@@ -64,9 +64,9 @@ fn the_cluster_time_goes_on_while_no_timestamp_is_logged() {
 fn the_cluster_time_counts_from_the_arrival_of_a_timestamp_that_is_committed_late() {
     let mut bench = Bench::follower(POLICY, &[]);
     bench.now = Timestamp(100);
-    bench.receive(0, append(1, mark(0, 0), &[stamped(1, 1, 10)], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[stamped(1, 1, 10)], 0));
     bench.now = Timestamp(150);
-    bench.receive(0, append(1, mark(1, 1), &[], 1));
+    bench.receive(0, append(1, log_id(1, 1), &[], 1));
     assert_eq!(cluster_time(&bench, 150), Some(60));
 }
 
@@ -76,7 +76,7 @@ fn the_cluster_time_counts_while_a_restarted_replica_has_no_leader() {
     bench.now = Timestamp(200);
     bench.restart();
     bench.now = Timestamp(250);
-    bench.receive(0, append(1, mark(1, 1), &[], 1));
+    bench.receive(0, append(1, log_id(1, 1), &[], 1));
     assert_eq!(cluster_time(&bench, 250), Some(60));
 }
 
@@ -84,7 +84,7 @@ fn the_cluster_time_counts_while_a_restarted_replica_has_no_leader() {
 fn the_cluster_time_is_the_time_of_day_once_no_key_has_a_ttl() {
     let mut bench = follower_since(100);
     let deletion = writing(&[(Key::from("lock").deadline(), None)]);
-    bench.receive(0, append(1, mark(1, 1), &[asked(1, 2, 2, deletion)], 2));
+    bench.receive(0, append(1, log_id(1, 1), &[asked(1, 2, 2, deletion)], 2));
     assert_eq!(cluster_time(&bench, 107), Some(107));
 }
 
@@ -120,7 +120,7 @@ fn a_read_that_finds_an_expired_key_logs_no_value() {
 fn a_later_timestamp_sets_the_cluster_time_back() {
     let mut bench = follower_since(100);
     bench.now = Timestamp(150);
-    bench.receive(2, append(2, mark(1, 1), &[stamped(2, 2, 20)], 2));
+    bench.receive(2, append(2, log_id(1, 1), &[stamped(2, 2, 20)], 2));
     assert_eq!(cluster_time(&bench, 151), Some(21));
 }
 
@@ -130,7 +130,7 @@ fn a_timestamp_that_replaces_a_truncated_one_sets_the_cluster_time() {
     bench.now = Timestamp(100);
     bench.ask(1, 1, logging(0));
     assert_eq!(cluster_time(&bench, 100), Some(100));
-    bench.receive(1, append(2, mark(0, 0), &[stamped(2, 1, 20)], 1));
+    bench.receive(1, append(2, log_id(0, 0), &[stamped(2, 1, 20)], 1));
     assert_eq!(cluster_time(&bench, 100), Some(20));
 }
 
@@ -138,9 +138,9 @@ fn a_timestamp_that_replaces_a_truncated_one_sets_the_cluster_time() {
 fn a_truncation_right_after_the_applied_timestamp_keeps_the_cluster_time() {
     let mut bench = follower_since(100);
     bench.now = Timestamp(105);
-    bench.receive(0, append(1, mark(1, 1), &[stamped(1, 2, 15)], 1));
-    bench.receive(2, append(2, mark(1, 1), &[stamped(2, 3, 15)], 1));
-    assert_eq!(bench.replica().durable.log.last_mark(), mark(2, 2));
+    bench.receive(0, append(1, log_id(1, 1), &[stamped(1, 2, 15)], 1));
+    bench.receive(2, append(2, log_id(1, 1), &[stamped(2, 3, 15)], 1));
+    assert_eq!(bench.replica().durable.log.last_id(), log_id(2, 2));
     assert_eq!(cluster_time(&bench, 107), Some(17));
 }
 
@@ -166,7 +166,7 @@ fn a_read_deletes_a_cancelled_ttl_if_the_leader_takes_updates_and_is_never_refus
         bench.receive(1, appended(1, 2));
         let ttl = reading(&[Key::from("lock").deadline()]);
         assert_eq!(bench.ask(3, 1, ttl).reply, []);
-        assert_eq!(bench.replica().durable.log.last_mark(), mark(1, entries));
+        assert_eq!(bench.replica().durable.log.last_id(), log_id(1, entries));
     }
 }
 
@@ -175,7 +175,7 @@ fn a_read_deletes_a_cancelled_ttl_if_the_leader_takes_updates_and_is_never_refus
 fn replicas_that_differ_only_in_their_cluster_time_are_different_states() {
     let [early, late] = [10, 11].map(|time| {
         let mut bench = Bench::follower(POLICY, &[]);
-        bench.receive(0, append(1, mark(0, 0), &[stamped(1, 1, time)], 1));
+        bench.receive(0, append(1, log_id(0, 0), &[stamped(1, 1, time)], 1));
         bench.replica().replayed.clone()
     });
     let hasher = BuildHasherDefault::<DefaultHasher>::default();
@@ -188,7 +188,7 @@ fn replicas_that_differ_only_in_the_arrival_of_a_timestamp_are_different_states(
     let [early, late] = [100, 101].map(|now| {
         let mut bench = Bench::follower(POLICY, &[]);
         bench.now = Timestamp(now);
-        bench.receive(0, append(1, mark(0, 0), &[stamped(1, 1, 10)], 0));
+        bench.receive(0, append(1, log_id(0, 0), &[stamped(1, 1, 10)], 0));
         bench.replica().replayed.clone()
     });
     let hasher = BuildHasherDefault::<DefaultHasher>::default();
@@ -200,14 +200,14 @@ fn replicas_that_differ_only_in_the_arrival_of_a_timestamp_are_different_states(
 fn a_timestamp_without_any_ttl_does_not_set_the_cluster_time() {
     let mut bench = Bench::follower(POLICY, &[]);
     let stamp = writing(&[(Key::cluster_time(), Some(10))]);
-    bench.receive(0, append(1, mark(0, 0), &[asked(1, 2, 1, stamp)], 1));
+    bench.receive(0, append(1, log_id(0, 0), &[asked(1, 2, 1, stamp)], 1));
     assert_eq!(cluster_time(&bench, 107), Some(107));
 }
 
 #[test]
 fn a_replica_that_starts_from_a_snapshot_has_the_cluster_time_at_once() {
     let mut bench = Bench::follower(SingleLeader { compact_after: Some(1), ..POLICY }, &[]);
-    bench.receive(0, append(1, mark(0, 0), &[stamped(1, 1, 10)], 1));
+    bench.receive(0, append(1, log_id(0, 0), &[stamped(1, 1, 10)], 1));
     bench.now = Timestamp(200);
     bench.restart();
     assert_eq!(cluster_time(&bench, 205), Some(15));

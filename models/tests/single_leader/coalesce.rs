@@ -5,7 +5,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 
 use super::bench::{Bench, Inspect, MAJORITY};
-use super::messages::{append, appended, appended_after, confirm, mark, opened, written};
+use super::messages::{append, appended, appended_after, confirm, log_id, opened, written};
 use holdfast_contract::vocabulary::{LogEntry, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{Message, SingleLeader};
 
@@ -23,16 +23,18 @@ fn coalesced(policy: SingleLeader, mut earlier: Message, later: &Message) -> Opt
 
 #[test]
 fn consecutive_entries_are_merged_into_one_message() {
-    let first = append(1, mark(0, 0), &[written(1, 1)], 0);
-    let second = append(1, mark(1, 1), &[written(1, 2)], 1);
-    let both = append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 1);
+    let first = append(1, log_id(0, 0), &[written(1, 1)], 0);
+    let second = append(1, log_id(1, 1), &[written(1, 2)], 1);
+    let both = append(1, log_id(0, 0), &[written(1, 1), written(1, 2)], 1);
     assert_eq!(coalesced(MAJORITY, first, &second), Some(both));
 }
 
 #[test]
 fn entries_with_a_gap_are_sent_separately() {
-    let first = append(1, mark(0, 0), &[written(1, 1)], 0);
-    for (epoch, previous) in [(2, mark(1, 1)), (1, mark(0, 0)), (1, mark(1, 2)), (1, mark(2, 1))] {
+    let first = append(1, log_id(0, 0), &[written(1, 1)], 0);
+    for (epoch, previous) in
+        [(2, log_id(1, 1)), (1, log_id(0, 0)), (1, log_id(1, 2)), (1, log_id(2, 1))]
+    {
         let second = append(epoch, previous, &[written(epoch, 2)], 0);
         assert_eq!(coalesced(MAJORITY, first.clone(), &second), None, "{second:?}");
     }
@@ -41,8 +43,8 @@ fn entries_with_a_gap_are_sent_separately() {
 
 #[test]
 fn a_message_carries_no_more_than_the_policy_and_a_datagram_allow() {
-    let first = append(1, mark(0, 0), &[written(1, 1)], 0);
-    let second = append(1, mark(1, 1), &[written(1, 2)], 1);
+    let first = append(1, log_id(0, 0), &[written(1, 1)], 0);
+    let second = append(1, log_id(1, 1), &[written(1, 2)], 1);
     assert_eq!(coalesced(SingleLeader { batch: 1, ..MAJORITY }, first.clone(), &second), None);
     assert_eq!(MAJORITY.coalesce(&mut first.clone(), second.clone(), 70), Some(second));
 }
@@ -100,15 +102,15 @@ proptest! {
         let begin = begin.min(sent.len());
         let middle = middle.clamp(begin, sent.len());
         let at = |count: usize| match sent[..count].last() {
-            Some(entry) => mark(entry.epoch.0, count as u64),
-            None => mark(0, 0),
+            Some(entry) => log_id(entry.epoch.0, count as u64),
+            None => log_id(0, 0),
         };
         let first = append(EPOCH, at(begin), &sent[begin..middle], commit);
         let second = append(EPOCH, at(middle), &sent[middle..], commit + later);
         let both = coalesced(policy, first, &second).expect("they continue each other");
         let mut follower = Bench::start(policy, 1);
         let (epoch, held) = held(&sent, same, own);
-        follower.receive(0, append(epoch, mark(0, 0), &held, 0));
+        follower.receive(0, append(epoch, log_id(0, 0), &held, 0));
         let before = follower.replica.clone();
         // A follower may drop the entries of a replica that is no member, unless their commit index
         // is ahead of its log. So the first message counts as sent with the later commit index.

@@ -2,7 +2,7 @@
 //! state is persisted before a message is sent.
 
 use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, candidate, compacted_follower, log};
-use super::messages::{mark, request_vote, to, vote};
+use super::messages::{log_id, request_vote, to, vote};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_single_leader::{Candidate, Message, Role, SingleLeader, Timer};
 
@@ -19,56 +19,57 @@ fn grants(effects: &Effects) -> bool {
 #[test]
 fn a_replica_votes_for_one_candidate_in_an_epoch() {
     let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(2, request_vote(2, mark(0, 0)));
-    assert!(!grants(&bench.receive(0, request_vote(2, mark(0, 0)))));
+    bench.receive(2, request_vote(2, log_id(0, 0)));
+    assert!(!grants(&bench.receive(0, request_vote(2, log_id(0, 0)))));
     assert_eq!(bench.replica().durable.vote, Some(ReplicaId(2)));
 }
 
 #[test]
 fn the_same_candidate_gets_the_same_answer_again() {
     let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(2, request_vote(2, mark(0, 0)));
-    assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))), answers(2, 2, true));
+    bench.receive(2, request_vote(2, log_id(0, 0)));
+    assert_eq!(bench.receive(2, request_vote(2, log_id(0, 0))), answers(2, 2, true));
 }
 
 #[test]
 fn a_vote_survives_a_crash() {
     let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(2, request_vote(2, mark(0, 0)));
+    bench.receive(2, request_vote(2, log_id(0, 0)));
     bench.restart();
-    assert!(!grants(&bench.receive(0, request_vote(2, mark(0, 0)))));
-    assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))), answers(2, 2, true));
+    assert!(!grants(&bench.receive(0, request_vote(2, log_id(0, 0)))));
+    assert_eq!(bench.receive(2, request_vote(2, log_id(0, 0))), answers(2, 2, true));
 }
 
 #[test]
 fn no_candidate_gets_a_vote_in_the_first_epoch() {
     let mut bench = Bench::start(MAJORITY, 1);
-    assert!(!grants(&bench.receive(2, request_vote(1, mark(0, 0)))));
+    assert!(!grants(&bench.receive(2, request_vote(1, log_id(0, 0)))));
 }
 
 #[test]
 fn a_candidate_votes_for_no_rival_in_its_epoch() {
     let mut bench = candidate(MAJORITY, &[1]);
-    assert!(!grants(&bench.receive(2, request_vote(2, mark(9, 9)))));
+    assert!(!grants(&bench.receive(2, request_vote(2, log_id(9, 9)))));
 }
 
 /// Raft, §5.4.1: the later last term wins; of equal ones, the longer log.
 #[test]
 fn a_candidate_whose_log_is_behind_is_refused() {
-    let marks = || (0..=3_u64).flat_map(|epoch| (0..=3_u64).map(move |position| (epoch, position)));
-    for (own_epoch, own_position) in marks().filter(|(epoch, _)| *epoch > 0) {
+    let log_ids =
+        || (0..=3_u64).flat_map(|epoch| (0..=3_u64).map(move |position| (epoch, position)));
+    for (own_epoch, own_position) in log_ids().filter(|(epoch, _)| *epoch > 0) {
         let own = vec![own_epoch; own_position as usize];
-        let ours = log(&own).last_mark();
-        for (epoch, position) in marks() {
+        let ours = log(&own).last_id();
+        for (epoch, position) in log_ids() {
             let mut bench = Bench::follower(MAJORITY, &own);
-            let effects = bench.receive(2, request_vote(4, mark(epoch, position)));
+            let effects = bench.receive(2, request_vote(4, log_id(epoch, position)));
             let is_behind =
                 epoch < ours.epoch.0 || epoch == ours.epoch.0 && position < ours.position.0;
             assert_eq!(
                 grants(&effects),
                 !is_behind,
                 "{ours:?} asked by {:?}",
-                mark(epoch, position)
+                log_id(epoch, position)
             );
         }
     }
@@ -127,5 +128,5 @@ fn a_vote_for_an_older_candidacy_does_not_count() {
 #[test]
 fn a_candidate_with_a_compacted_log_sends_the_mark_of_its_last_entry() {
     let mut bench = compacted_follower(MAJORITY, 2, &[1, 2], 2);
-    assert_eq!(bench.fire(Timer::Suspect).send[0], to(0, request_vote(3, mark(2, 2))));
+    assert_eq!(bench.fire(Timer::Suspect).send[0], to(0, request_vote(3, log_id(2, 2))));
 }

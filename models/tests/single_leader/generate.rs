@@ -8,9 +8,9 @@ use proptest::option;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use super::messages::{asked, at, confirm, confirmed, mark, opened, request_vote, vote};
+use super::messages::{asked, at, confirm, confirmed, log_id, opened, request_vote, vote};
 use holdfast_contract::vocabulary::{
-    Epoch, LogEntry, LogMark, Operation, ReplicaId, ReplicaSet, StateMachine,
+    Epoch, LogEntry, LogId, Operation, ReplicaId, ReplicaSet, StateMachine,
 };
 use holdfast_single_leader::spelling::ELECTIONS;
 use holdfast_single_leader::{AckRule, Message, ReadRule, Registry, SingleLeader, Timer};
@@ -57,8 +57,8 @@ fn entries() -> impl Strategy<Value = Vec<LogEntry>> {
     vec(prop_oneof![1 => (0..5_u64).prop_map(opened), 2 => update], 0..4)
 }
 
-fn marks() -> impl Strategy<Value = LogMark> {
-    (0..5_u64, numbers()).prop_map(|(epoch, position)| mark(epoch, position))
+fn log_ids() -> impl Strategy<Value = LogId> {
+    (0..5_u64, numbers()).prop_map(|(epoch, position)| log_id(epoch, position))
 }
 
 fn snapshots() -> impl Strategy<Value = StateMachine> {
@@ -152,7 +152,7 @@ fn messages() -> impl Strategy<Value = Message> {
     let epoch = || (0..5_u64).prop_map(Epoch);
     let position = || numbers().prop_map(at);
     let replication = prop_oneof![
-        3 => (epoch(), marks(), entries(), position()).prop_map(
+        3 => (epoch(), log_ids(), entries(), position()).prop_map(
             |(epoch, previous, entries, commit)| Message::Append { epoch, previous, entries, commit, incarnation: 0 }
         ),
         2 => (epoch(), position(), numbers()).prop_map(
@@ -181,11 +181,11 @@ fn messages() -> impl Strategy<Value = Message> {
         ),
     ];
     let leading = prop_oneof![
-        (epoch(), marks()).prop_map(|(epoch, last)| request_vote(epoch.0, last)),
+        (epoch(), log_ids()).prop_map(|(epoch, last)| request_vote(epoch.0, last)),
         (epoch(), any::<bool>()).prop_map(|(epoch, granted)| vote(epoch.0, granted)),
-        (epoch(), marks()).prop_map(|(epoch, last)| Message::PreVote { epoch, last }),
+        (epoch(), log_ids()).prop_map(|(epoch, last)| Message::PreVote { epoch, last }),
         epoch().prop_map(|epoch| Message::PreVoted { epoch }),
-        (epoch(), marks()).prop_map(|(epoch, last)| Message::TakeOver { epoch, last }),
+        (epoch(), log_ids()).prop_map(|(epoch, last)| Message::TakeOver { epoch, last }),
         (epoch(), numbers(), numbers()).prop_map(|(epoch, round, at)| confirm(epoch.0, round, at)),
         (epoch(), numbers(), numbers())
             .prop_map(|(epoch, round, at)| confirmed(epoch.0, round, at)),

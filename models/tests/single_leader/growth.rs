@@ -3,7 +3,7 @@
 
 use super::bench::{Bench, Inspect, Roles, half_heard, persistent};
 use super::messages::{
-    add, append, appended, asked, at, mark, refused, remove, request_vote, to, vote,
+    add, append, appended, asked, at, log_id, refused, remove, request_vote, to, vote,
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
@@ -165,7 +165,10 @@ fn a_leader_that_shows_its_removal_stays_until_that_is_committed() {
 #[test]
 fn a_replica_that_is_no_member_does_not_take_over() {
     let mut bench = Bench::follower(GROWING, &[]);
-    assert_eq!(bench.receive(0, Message::TakeOver { epoch: Epoch(1), last: mark(0, 0) }).send, []);
+    assert_eq!(
+        bench.receive(0, Message::TakeOver { epoch: Epoch(1), last: log_id(0, 0) }).send,
+        []
+    );
 }
 
 /// Replicas 0 to 2 are the members of four.
@@ -178,11 +181,11 @@ fn a_candidate_that_is_no_member_is_heard_unless_its_log_is_behind() {
         bench.receive(from, request_vote(2, last));
         bench.replica().durable.epoch.0
     };
-    assert_eq!(epoch_after(WITH_A_SPARE, 3, mark(1, 1)), 1);
-    assert_eq!(epoch_after(WITH_A_SPARE, 3, mark(1, 2)), 2);
-    assert_eq!(epoch_after(WITH_A_SPARE, 2, mark(1, 1)), 2);
+    assert_eq!(epoch_after(WITH_A_SPARE, 3, log_id(1, 1)), 1);
+    assert_eq!(epoch_after(WITH_A_SPARE, 3, log_id(1, 2)), 2);
+    assert_eq!(epoch_after(WITH_A_SPARE, 2, log_id(1, 1)), 2);
     let asking = SingleLeader { election: Election::BestReachable, ..WITH_A_SPARE };
-    let answers = Bench::follower(asking, &[1, 1]).receive(3, request_vote(2, mark(1, 1))).send;
+    let answers = Bench::follower(asking, &[1, 1]).receive(3, request_vote(2, log_id(1, 1))).send;
     assert_eq!(answers, [to(3, vote(2, false))], "it would take silence for consent");
 }
 
@@ -190,7 +193,7 @@ fn a_candidate_that_is_no_member_is_heard_unless_its_log_is_behind() {
 fn a_timeout_tells_the_epoch_to_every_replica_that_is_not_asked_for_its_vote() {
     let told = |me| {
         let mut bench = Bench::start(WITH_A_SPARE, me);
-        bench.receive(2, append(3, mark(0, 0), &[], 0));
+        bench.receive(2, append(3, log_id(0, 0), &[], 0));
         let sent = bench.fire(Timer::Suspect).send;
         Vec::from_iter(
             (0..4).filter(|id| sent.contains(&to(*id, Message::NewerEpoch { epoch: Epoch(3) }))),
@@ -227,10 +230,10 @@ fn stale_requests_for_votes_count_only_where_silence_means_consent() {
         bench.receive(2, vote(3, false));
         policy.is_obsolete(&message, ReplicaId(0), &bench.replica)
     };
-    assert!(is_obsolete(SingleLeader::majority(3), request_vote(2, mark(0, 0))));
-    assert!(is_obsolete(WITH_A_SPARE, request_vote(2, mark(0, 0))));
+    assert!(is_obsolete(SingleLeader::majority(3), request_vote(2, log_id(0, 0))));
+    assert!(is_obsolete(WITH_A_SPARE, request_vote(2, log_id(0, 0))));
     let asking = SingleLeader { election: Election::BestReachable, ..WITH_A_SPARE };
-    assert!(!is_obsolete(asking, request_vote(2, mark(0, 0))));
+    assert!(!is_obsolete(asking, request_vote(2, log_id(0, 0))));
     assert!(is_obsolete(WITH_A_SPARE, vote(2, true)));
 }
 
@@ -238,9 +241,9 @@ fn stale_requests_for_votes_count_only_where_silence_means_consent() {
 fn a_witness_hears_only_candidates_that_are_up_to_date() {
     let mut bench =
         Bench::start(SingleLeader { witnesses: ReplicaSet::of(&[2]), ..WITH_A_SPARE }, 2);
-    bench.receive(0, append(1, mark(1, 2), &[], 0));
+    bench.receive(0, append(1, log_id(1, 2), &[], 0));
     for (candidate, last, epoch) in [(1, 1, Epoch(1)), (3, 1, Epoch(1)), (3, 2, Epoch(2))] {
-        bench.receive(candidate, request_vote(2, mark(1, last)));
+        bench.receive(candidate, request_vote(2, log_id(1, last)));
         assert!(matches!(&bench.replica, Participant::Witness(it) if it.durable.epoch == epoch));
     }
 }
@@ -250,7 +253,7 @@ fn a_replica_that_is_no_member_ignores_a_leader_that_has_joined_and_was_removed(
     let policy = SingleLeader { election: Election::Fenced, ..GROWING };
     for (changes, epoch) in [(&[][..], 3), (&[add(2), remove(2)], 1)] {
         let mut bench = Bench::boot(policy, 1, Some(disk(&policy, changes)), 0).0;
-        bench.receive(2, append(3, mark(0, 0), &[asked(3, 2, 1, add(2))], 0));
+        bench.receive(2, append(3, log_id(0, 0), &[asked(3, 2, 1, add(2))], 0));
         assert_eq!(bench.replica().durable.epoch, Epoch(epoch), "{changes:?}");
     }
 }

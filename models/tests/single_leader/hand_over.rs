@@ -1,21 +1,21 @@
 //! Tests each rule of leadership transfer.
 
 use super::bench::{Bench, Effects};
-use super::messages::{add, mark};
-use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId};
+use super::messages::{add, log_id};
+use holdfast_contract::vocabulary::{Epoch, LogId, ReplicaId};
 use holdfast_single_leader::{Election, Leaving, Message, ReadRule, SingleLeader, Timer};
 
 const HANDS_OVER: SingleLeader =
     SingleLeader { leaving: Leaving::HandsOver, ..SingleLeader::majority(3) };
 
-const fn take_over(epoch: u64, last: LogMark) -> Message {
+const fn take_over(epoch: u64, last: LogId) -> Message {
     Message::TakeOver { epoch: Epoch(epoch), last }
 }
 
 #[test]
 fn a_successor_that_lacks_something_waits_for_its_timeout() {
     let mut bench = Bench::start(HANDS_OVER, 1);
-    assert_eq!(bench.receive(0, take_over(1, mark(1, 1))), Effects::none());
+    assert_eq!(bench.receive(0, take_over(1, log_id(1, 1))), Effects::none());
 }
 
 /// etcd 12704: a hand-over must not outrun the promises that a lease relies on.
@@ -23,7 +23,7 @@ fn a_successor_that_lacks_something_waits_for_its_timeout() {
 fn a_successor_honours_its_promise_to_a_lease() {
     let read = ReadRule::Lease { duration: 2, promise: 4 };
     let mut bench = Bench::start(SingleLeader { read, ..HANDS_OVER }, 1);
-    assert_eq!(bench.receive(0, take_over(1, mark(0, 0))), Effects::none());
+    assert_eq!(bench.receive(0, take_over(1, log_id(0, 0))), Effects::none());
 }
 
 #[test]

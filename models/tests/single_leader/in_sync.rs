@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::bench::{Bench, Effects, IN_SYNC, Inspect, Roles, half_heard};
 use super::messages::{
-    append, appended, appended_after, at, done, mark, not_appended, opened, propose, refused, to,
+    append, appended, appended_after, at, done, log_id, not_appended, opened, propose, refused, to,
     written,
 };
 use holdfast_contract::vocabulary::{Epoch, Refusal, ReplicaId, ReplicaSet};
@@ -81,7 +81,7 @@ fn a_follower_that_lacks_acknowledged_entries_is_not_proposed() {
 #[test]
 fn a_follower_that_has_not_reached_the_leaders_epoch_is_not_proposed() {
     let mut bench = Bench::start(IN_SYNC, 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 1));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1)], 1));
     bench.receive(3, announce(2, 1, 1, &[1, 2]));
     assert_eq!(bench.positions(), (1, 1));
     assert_eq!(bench.receive(0, appended(2, 1)).send, []);
@@ -108,7 +108,7 @@ fn an_appointed_leader_takes_over_once() {
 #[test]
 fn an_appointment_that_has_been_replaced_is_ignored() {
     let mut bench = Bench::start(IN_SYNC, 1);
-    bench.receive(2, append(3, mark(0, 0), &[opened(3)], 0));
+    bench.receive(2, append(3, log_id(0, 0), &[opened(3)], 0));
     assert_eq!(bench.receive(3, announce(2, 1, 1, &[1, 2])), Effects::none());
 }
 

@@ -1,7 +1,7 @@
 //! These tests cover joint consensus.
 
 use super::bench::{Bench, Inspect, Roles};
-use super::messages::{add, append, appended, asked, at, mark, opened, remove, vote};
+use super::messages::{add, append, appended, asked, at, log_id, opened, remove, vote};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_single_leader::{Changing, SingleLeader, Timer};
 
@@ -69,7 +69,7 @@ fn a_candidate_in_a_joint_change_needs_both_majorities() {
 fn informed(policy: SingleLeader) -> Bench {
     let mut bench = Bench::start(policy, 1);
     let added = |client, id| asked(1, client, 1, add(id));
-    bench.receive(0, append(1, mark(0, 0), &[added(1, 3), added(2, 4)], 2));
+    bench.receive(0, append(1, log_id(0, 0), &[added(1, 3), added(2, 4)], 2));
     assert_eq!(bench.replica().commit_position, at(2));
     bench
 }
@@ -92,7 +92,7 @@ fn a_new_leader_ends_a_joint_change_once_it_has_committed_an_entry_of_its_own() 
 #[test]
 fn a_log_is_not_compacted_up_to_an_entry_in_a_joint_change() {
     let bench = informed(SingleLeader { compact_after: Some(1), ..JOINTLY });
-    assert_eq!(bench.replica().durable.log.base(), mark(0, 0));
+    assert_eq!(bench.replica().durable.log.base(), log_id(0, 0));
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn the_outgoing_members_of_a_second_change_are_the_result_of_the_first() {
     let mut bench = Bench::start(JOINTLY, 1);
     let added = asked(1, 1, 1, add(3));
     let removed = asked(1, 1, 2, remove(2));
-    bench.receive(0, append(1, mark(0, 0), &[added, opened(1), removed], 2));
+    bench.receive(0, append(1, log_id(0, 0), &[added, opened(1), removed], 2));
     assert_eq!(JOINTLY.outgoing(&bench.replica().durable), ReplicaSet::first(4));
 }
 
@@ -109,6 +109,6 @@ fn the_first_entry_of_a_new_leader_does_not_prove_that_a_change_is_committed() {
     let policy = SingleLeader { changing: Changing::JointlyOnceCommitted, ..JOINTLY };
     let mut bench = Bench::start(policy, 1);
     let added = asked(1, 1, 1, add(3));
-    bench.receive(2, append(2, mark(0, 0), &[added, opened(2)], 0));
+    bench.receive(2, append(2, log_id(0, 0), &[added, opened(2)], 0));
     assert_eq!(policy.voters(bench.replica()), JOINTLY.members);
 }

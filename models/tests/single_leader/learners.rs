@@ -1,7 +1,7 @@
 //! These tests cover learners, which are replicas that copy the log before they become members.
 
 use super::bench::{Bench, Effects, Inspect, Roles, half_heard};
-use super::messages::{append, appended, at, done, mark, refused, to};
+use super::messages::{append, appended, at, done, log_id, refused, to};
 use holdfast_contract::vocabulary::{Operation, Refusal, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{AckRule, Eviction, Joining, SingleLeader, Timer};
 
@@ -18,7 +18,7 @@ fn teaching() -> Bench {
     let mut bench = half_heard(LEARNING);
     let effects = bench.ask(1, 2, ADD);
     let expected = Effects {
-        send: vec![to(2, append(1, mark(1, 1), &[], 1))],
+        send: vec![to(2, append(1, log_id(1, 1), &[], 1))],
         reply: vec![refused(2, Refusal::ChangeUnderWay)],
         arm: vec![Timer::CatchUp],
         ..Effects::none()

@@ -3,7 +3,7 @@
 
 use super::bench::{Bench, Effects, Inspect, Roles, half_heard};
 use super::messages::{
-    appended, confirm, confirmed, found, mark, read, refused, request_vote, to, vote,
+    appended, confirm, confirmed, found, log_id, read, refused, request_vote, to, vote,
 };
 use holdfast_contract::vocabulary::{Epoch, Refusal, Timestamp};
 use holdfast_single_leader::{Accepting, ReadRule, Role, SingleLeader, Timer};
@@ -99,10 +99,10 @@ fn a_new_leader_under_a_lease_still_waits_for_an_entry_of_its_own() {
 fn a_follower_ignores_candidates_until_its_lease_promise_expires() {
     let mut bench = promised();
     bench.now = Timestamp(10 + PROMISE - 1);
-    assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))), Effects::none());
+    assert_eq!(bench.receive(2, request_vote(2, log_id(0, 0))), Effects::none());
     assert_eq!(bench.replica().durable.epoch, Epoch(1));
     bench.now = Timestamp(10 + PROMISE);
-    assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))).send, [to(2, vote(2, true))]);
+    assert_eq!(bench.receive(2, request_vote(2, log_id(0, 0))).send, [to(2, vote(2, true))]);
 }
 
 #[test]
@@ -137,9 +137,9 @@ fn a_restarted_replica_behaves_as_if_it_had_promised_a_lease() {
     bench.now = Timestamp(20);
     bench.restart();
     bench.now = Timestamp(20 + PROMISE - 1);
-    assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))), Effects::none());
+    assert_eq!(bench.receive(2, request_vote(2, log_id(0, 0))), Effects::none());
     bench.now = Timestamp(20 + PROMISE);
-    assert_eq!(bench.receive(2, request_vote(2, mark(0, 0))).send, [to(2, vote(2, true))]);
+    assert_eq!(bench.receive(2, request_vote(2, log_id(0, 0))).send, [to(2, vote(2, true))]);
 }
 
 /// A leader by a key with an end accepts nothing after it.

@@ -2,7 +2,7 @@
 //! nor acknowledge until their recovery entry is committed.
 
 use super::bench::{Bench, Effects, Inspect, Roles, persistent};
-use super::messages::{append, appended_after, asked, at, mark, to, write, written};
+use super::messages::{append, appended_after, asked, at, log_id, to, write, written};
 use holdfast_contract::bench::Network;
 use holdfast_contract::protocol::{Persist, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Epoch, ReplicaId, ReplicaSet};
@@ -54,7 +54,7 @@ fn a_candidate_that_learns_of_its_loss_does_not_promote_itself() {
 #[test]
 fn a_replica_in_doubt_answers_in_a_later_incarnation() {
     let mut bench = forgetful(IN_DOUBT);
-    let effects = bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 0));
+    let effects = bench.receive(0, append(1, log_id(0, 0), &[written(1, 1)], 0));
     assert_eq!(effects.send, [to(0, holds(1))]);
 }
 
@@ -62,9 +62,9 @@ fn a_replica_in_doubt_answers_in_a_later_incarnation() {
 fn a_doubt_ends_when_the_return_is_committed() {
     let mut bench = forgetful(SingleLeader { visibility: Visibility::Appended, ..IN_DOUBT });
     let returned = asked(1, ClientId::of(ReplicaId(1)).0, NONCE, write(1));
-    let effects = bench.receive(0, append(1, mark(0, 0), &[returned], 0));
+    let effects = bench.receive(0, append(1, log_id(0, 0), &[returned], 0));
     assert_eq!(effects.send, [to(0, holds(1))], "it is visible, and not committed");
-    let effects = bench.receive(0, append(1, mark(1, 1), &[], 1));
+    let effects = bench.receive(0, append(1, log_id(1, 1), &[], 1));
     assert_eq!(effects.send, [to(0, appended_after(1, 1, NONCE))]);
 }
 
@@ -73,9 +73,9 @@ fn a_doubt_ends_when_the_return_is_committed() {
 fn a_doubt_ends_only_with_a_committed_entry_of_the_present_epoch() {
     let mut bench = forgetful(IN_DOUBT);
     let returned = asked(1, ClientId::of(ReplicaId(1)).0, NONCE, write(1));
-    bench.receive(2, append(2, mark(0, 0), &[returned], 2));
+    bench.receive(2, append(2, log_id(0, 0), &[returned], 2));
     assert_eq!(bench.disk.as_ref().and_then(PersistentState::doubt), Some(NONCE));
-    bench.receive(2, append(2, mark(1, 1), &[written(2, 2)], 2));
+    bench.receive(2, append(2, log_id(1, 1), &[written(2, 2)], 2));
     assert_eq!(bench.disk.as_ref().and_then(PersistentState::doubt), None);
 }
 
@@ -96,7 +96,7 @@ fn a_leader_logs_the_return_once_and_sends_each_entry_once() {
 fn the_entry_of_an_earlier_return_ends_no_doubt() {
     let mut bench = forgetful(IN_DOUBT);
     let earlier = asked(1, ClientId::of(ReplicaId(1)).0, NONCE - 1, write(1));
-    assert_eq!(bench.receive(0, append(1, mark(0, 0), &[earlier], 1)).send, [to(0, holds(1))]);
+    assert_eq!(bench.receive(0, append(1, log_id(0, 0), &[earlier], 1)).send, [to(0, holds(1))]);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn another_return_is_news_to_a_leader() {
 
 #[test]
 fn a_replica_in_doubt_grants_no_pre_vote() {
-    let asking = Message::PreVote { epoch: Epoch(1), last: mark(0, 0) };
+    let asking = Message::PreVote { epoch: Epoch(1), last: log_id(0, 0) };
     assert_eq!(forgetful(IN_DOUBT).receive(2, asking).send, []);
 }
 

@@ -2,8 +2,8 @@
 
 use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, persistent};
 use super::messages::{
-    add, answer, append, appended, asked, at, confirmed, done, found, mark, read, refused, remove,
-    request_vote, to, vote, write,
+    add, answer, append, appended, asked, at, confirmed, done, found, log_id, read, refused,
+    remove, request_vote, to, vote, write,
 };
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{
@@ -60,7 +60,7 @@ fn a_removed_leader_leads_until_its_removal_is_acknowledged() {
     assert_eq!(bench.receive(1, appended(1, 1)), Effects::none());
     let effects = bench.receive(2, appended(1, 1));
     assert_eq!(effects.reply, [done(1, 1)]);
-    let news = append(1, mark(1, 1), &[], 1);
+    let news = append(1, log_id(1, 1), &[], 1);
     assert_eq!(effects.send, [to(1, news.clone()), to(2, news)]);
     assert_eq!(effects.arm, [Timer::Suspect]);
     assert_eq!(bench.replica().role, Role::Follower);
@@ -72,7 +72,7 @@ fn a_removed_leader_does_not_wait_for_later_updates() {
     let mut bench = Bench::start(MAJORITY, 0);
     bench.ask(1, 1, remove(0));
     let effects = bench.ask(2, 1, write(1));
-    let copy = append(1, mark(1, 1), &[asked(1, 2, 1, write(1))], 0);
+    let copy = append(1, log_id(1, 1), &[asked(1, 2, 1, write(1))], 0);
     assert_eq!(effects.send, [to(1, copy.clone()), to(2, copy)]);
     bench.receive(1, appended(1, 2));
     assert_eq!(bench.receive(2, appended(1, 1)).reply, [done(1, 1)]);
@@ -94,11 +94,11 @@ fn a_removed_leader_is_confirmed_by_the_remaining_members_alone() {
 fn a_removed_replica_may_stand_until_its_removal_is_acknowledged() {
     let removed = |commit| {
         let mut bench = Bench::start(MAJORITY, 1);
-        bench.receive(0, append(1, mark(0, 0), &[asked(1, 1, 1, remove(1))], commit));
+        bench.receive(0, append(1, log_id(0, 0), &[asked(1, 1, 1, remove(1))], commit));
         bench
     };
     let mut bench = removed(0);
-    let question = request_vote(2, mark(1, 1));
+    let question = request_vote(2, log_id(1, 1));
     assert_eq!(bench.fire(Timer::Suspect).send, [to(0, question.clone()), to(2, question)]);
     bench.receive(0, vote(2, true));
     assert!(matches!(bench.replica().role, Role::Candidate(_)));

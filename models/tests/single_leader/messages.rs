@@ -1,7 +1,7 @@
 //! Short constructors of messages and replies, for use in tests.
 
 use holdfast_contract::vocabulary::{
-    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, Outcome, Refusal,
+    ClientId, Command, Epoch, Key, LogEntry, LogId, LogPosition, Operation, Outcome, Refusal,
     ReplicaId, ReplicaSet, Reply, RequestId, Timestamp, Token, Value,
 };
 use holdfast_single_leader::Message;
@@ -14,8 +14,8 @@ pub(super) fn at(position: u64) -> LogPosition {
     LogPosition(position)
 }
 
-pub(super) fn mark(epoch: u64, position: u64) -> LogMark {
-    LogMark { epoch: Epoch(epoch), position: LogPosition(position) }
+pub(super) fn log_id(epoch: u64, position: u64) -> LogId {
+    LogId { epoch: Epoch(epoch), position: LogPosition(position) }
 }
 
 pub(super) fn read() -> Operation {
@@ -46,7 +46,7 @@ pub(super) fn opened(epoch: u64) -> LogEntry {
     LogEntry { epoch: Epoch(epoch), command: Command::NewEpoch }
 }
 
-pub(super) fn append(epoch: u64, previous: LogMark, entries: &[LogEntry], commit: u64) -> Message {
+pub(super) fn append(epoch: u64, previous: LogId, entries: &[LogEntry], commit: u64) -> Message {
     let (epoch, commit) = (Epoch(epoch), LogPosition(commit));
     Message::Append { epoch, previous, entries: entries.to_vec(), commit, incarnation: 0 }
 }
@@ -64,7 +64,7 @@ pub(super) fn not_appended(epoch: u64, resume: Option<u64>) -> Message {
     Message::NotAppended { epoch: Epoch(epoch), resume: resume.map(LogPosition), incarnation: 0 }
 }
 
-pub(super) fn request_vote(epoch: u64, last: LogMark) -> Message {
+pub(super) fn request_vote(epoch: u64, last: LogId) -> Message {
     Message::RequestVote { epoch: Epoch(epoch), last, incarnation: 0 }
 }
 

@@ -3,8 +3,8 @@
 
 use super::bench::{Bench, Inspect, MAJORITY, Roles, candidate, half_heard};
 use super::messages::{
-    append, appended, appended_after, at, confirm, confirmed, mark, not_appended, opened, propose,
-    request_vote, vote, written,
+    append, appended, appended_after, at, confirm, confirmed, log_id, not_appended, opened,
+    propose, request_vote, vote, written,
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet, Sequence, StateMachine};
@@ -42,11 +42,11 @@ fn snapshot(epoch: u64) -> Message {
 /// One message of every kind that belongs to an epoch.
 fn messages(epoch: u64) -> [Message; 8] {
     [
-        append(epoch, mark(0, 0), &[written(1, 1)], 0),
+        append(epoch, log_id(0, 0), &[written(1, 1)], 0),
         appended(epoch, 1),
         not_appended(epoch, Some(0)),
         snapshot(epoch),
-        request_vote(epoch, mark(9, 9)),
+        request_vote(epoch, log_id(9, 9)),
         vote(epoch, true),
         confirm(epoch, 1, 0),
         confirmed(epoch, 1, 0),
@@ -58,7 +58,7 @@ fn a_witness_ignores_every_message_of_an_older_epoch() {
     for election in [Election::Majority, Election::PreVote] {
         let policy = SingleLeader { witnesses: ReplicaSet::of(&[2]), election, ..MAJORITY };
         let mut witness = Bench::start(policy, 2);
-        witness.receive(1, request_vote(2, mark(0, 0)));
+        witness.receive(1, request_vote(2, log_id(0, 0)));
         for message in messages(1) {
             assert!(ignores(&mut witness, 0, message));
         }
@@ -86,7 +86,7 @@ fn messages_of_a_newer_epoch_are_not_obsolete() {
 #[test]
 fn messages_of_the_current_leader_are_not_obsolete() {
     let bench = Bench::follower(MAJORITY, &[2]);
-    assert!(!is_obsolete(&bench, 0, &append(2, mark(0, 0), &[opened(2)], 0)));
+    assert!(!is_obsolete(&bench, 0, &append(2, log_id(0, 0), &[opened(2)], 0)));
     assert!(!is_obsolete(&bench, 0, &snapshot(2)));
     assert!(!is_obsolete(&bench, 0, &confirm(2, 1, 0)));
 }
@@ -94,7 +94,7 @@ fn messages_of_the_current_leader_are_not_obsolete() {
 #[test]
 fn answers_of_followers_are_obsolete_to_a_deposed_leader() {
     let mut bench = Bench::leader(MAJORITY, 1);
-    bench.receive(2, append(2, mark(0, 0), &[opened(2)], 0));
+    bench.receive(2, append(2, log_id(0, 0), &[opened(2)], 0));
     assert!(ignores(&mut bench, 1, appended(2, 1)));
     assert!(ignores(&mut bench, 1, not_appended(2, None)));
     assert!(ignores(&mut bench, 1, confirmed(2, 1, 0)));
@@ -186,11 +186,11 @@ fn a_vote_is_obsolete_once_it_is_counted_or_the_election_is_over() {
 #[test]
 fn a_vote_request_is_obsolete_once_another_candidate_has_the_vote() {
     let mut bench = Bench::start(MAJORITY, 1);
-    bench.receive(2, request_vote(2, mark(0, 0)));
-    assert!(ignores(&mut bench, 0, request_vote(2, mark(0, 0))));
-    assert!(!is_obsolete(&bench, 2, &request_vote(2, mark(0, 0))));
+    bench.receive(2, request_vote(2, log_id(0, 0)));
+    assert!(ignores(&mut bench, 0, request_vote(2, log_id(0, 0))));
+    assert!(!is_obsolete(&bench, 2, &request_vote(2, log_id(0, 0))));
     assert!(
-        !is_obsolete(&candidate(MAJORITY, &[2]), 0, &request_vote(3, mark(9, 9))),
+        !is_obsolete(&candidate(MAJORITY, &[2]), 0, &request_vote(3, log_id(9, 9))),
         "the rival may win"
     );
 }
@@ -200,8 +200,8 @@ fn a_vote_request_that_must_be_answered_is_not_obsolete() {
     for election in [Election::Fenced, Election::BestReachable] {
         let policy = SingleLeader { election, ..MAJORITY };
         let mut bench = Bench::start(policy, 1);
-        bench.receive(2, request_vote(2, mark(0, 0)));
-        assert!(!is_obsolete(&bench, 0, &request_vote(2, mark(0, 0))));
+        bench.receive(2, request_vote(2, log_id(0, 0)));
+        assert!(!is_obsolete(&bench, 0, &request_vote(2, log_id(0, 0))));
     }
 }
 
@@ -211,7 +211,7 @@ fn no_message_is_obsolete_where_a_crash_may_lower_the_epoch() {
         [Persistence::Lazy, Persistence::EpochOnly, Persistence::LogOnly, Persistence::Nothing];
     for persistence in forgetful {
         let mut bench = Bench::start(SingleLeader { persistence, ..MAJORITY }, 1);
-        bench.receive(2, append(2, mark(0, 0), &[opened(2)], 0));
+        bench.receive(2, append(2, log_id(0, 0), &[opened(2)], 0));
         for message in messages(1) {
             assert!(!is_obsolete(&bench, 0, &message));
         }

@@ -1,7 +1,7 @@
 //! Tests each rule of pre-vote and check-quorum.
 
 use super::bench::{Bench, Effects, Inspect, Roles};
-use super::messages::{append, appended, at, mark, to};
+use super::messages::{append, appended, at, log_id, to};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{Election, Message, ReadRule, Role, SingleLeader, Timer};
 
@@ -9,7 +9,7 @@ const PRE_VOTE: SingleLeader =
     SingleLeader { election: Election::PreVote, ..SingleLeader::majority(3) };
 
 fn pre_vote(epoch: u64, position: u64) -> Message {
-    Message::PreVote { epoch: Epoch(epoch), last: mark(epoch, position) }
+    Message::PreVote { epoch: Epoch(epoch), last: log_id(epoch, position) }
 }
 
 fn pre_voted(epoch: u64) -> Message {
@@ -22,7 +22,7 @@ fn a_replica_agrees_only_while_it_misses_the_leader() {
     assert_eq!(bench.receive(2, pre_vote(1, 0)), Effects::none());
     bench.fire(Timer::Suspect);
     assert_eq!(bench.receive(2, pre_vote(1, 0)).send, [to(2, pre_voted(1))]);
-    bench.receive(0, append(1, mark(0, 0), &[], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[], 0));
     assert_eq!(bench.receive(2, pre_vote(1, 0)), Effects::none());
 }
 
@@ -31,7 +31,7 @@ fn a_replica_agrees_only_while_it_misses_the_leader() {
 #[test]
 fn a_question_spreads_its_epoch_although_it_is_refused() {
     let mut bench = Bench::follower(PRE_VOTE, &[1, 1]);
-    let question = Message::PreVote { epoch: Epoch(2), last: mark(1, 1) };
+    let question = Message::PreVote { epoch: Epoch(2), last: log_id(1, 1) };
     assert_eq!(bench.receive(2, question).send, []);
     assert_eq!(bench.replica().durable.epoch, Epoch(2));
 }
@@ -86,7 +86,7 @@ fn a_replica_that_has_promised_a_lease_grants_no_pre_vote() {
 fn a_replica_that_takes_itself_for_an_outsider_agrees_once_it_misses_the_leader() {
     let mut bench =
         Bench::follower(SingleLeader { members: ReplicaSet::of(&[0, 2]), ..PRE_VOTE }, &[]);
-    bench.receive(0, append(1, mark(0, 0), &[], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[], 0));
     assert_eq!(bench.receive(2, pre_vote(1, 1)).send, []);
     assert_eq!(bench.fire(Timer::Suspect).send, []);
     assert_eq!(bench.receive(2, pre_vote(1, 1)).send, [to(2, pre_voted(1))]);

@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, Effects, Inspect, Roles};
 use super::messages::{
-    answer, append, appended, confirm, confirmed, found, mark, read, to, written,
+    answer, append, appended, confirm, confirmed, found, log_id, read, to, written,
 };
 use holdfast_contract::vocabulary::{
     ClientId, Key, LogPosition, Operation, Outcome, Refusal, Reply, Request, RequestId, Token,
@@ -33,7 +33,7 @@ fn replies(reply: (ClientId, Reply)) -> Effects {
 #[test]
 fn a_session_reads_at_least_what_it_has_seen() {
     let mut bench = Bench::start(reading(ReadRule::FollowerWithToken), 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2), written(1, 3)], 2));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1), written(1, 2), written(1, 3)], 2));
     let mut ask = |token| {
         let token = Token(LogPosition(token));
         bench.request(2, Request { token, ..Request::new(RequestId(1), read()) })

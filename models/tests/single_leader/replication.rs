@@ -2,7 +2,7 @@
 //! and when it goes back to an earlier position.
 
 use super::bench::{Bench, Effects, MAJORITY, Roles};
-use super::messages::{append, appended, mark, not_appended, to, written};
+use super::messages::{append, appended, log_id, not_appended, to, written};
 use holdfast_single_leader::Message;
 
 #[test]
@@ -11,7 +11,7 @@ fn a_leader_resumes_no_earlier_than_the_followers_acknowledged_position() {
     bench.receive(1, appended(1, 1));
     let Effects { send, .. } = bench.receive(1, not_appended(1, Some(0)));
     assert!(matches!(send[..], [(_, Message::Remind { .. })]), "{send:?}");
-    let again = append(1, mark(1, 1), &[written(1, 2)], 1);
+    let again = append(1, log_id(1, 1), &[written(1, 2)], 1);
     assert_eq!(bench.receive(1, not_appended(1, Some(1))).send, [to(1, again)]);
 }
 
@@ -19,6 +19,6 @@ fn a_leader_resumes_no_earlier_than_the_followers_acknowledged_position() {
 #[test]
 fn a_leader_continues_at_its_own_end_at_most() {
     let mut bench = Bench::leader(MAJORITY, 1);
-    let heartbeat = append(1, mark(1, 1), &[], 0);
+    let heartbeat = append(1, log_id(1, 1), &[], 0);
     assert_eq!(bench.receive(1, not_appended(1, Some(9))).send, [to(1, heartbeat)]);
 }

@@ -2,7 +2,9 @@
 //! the mechanism that its name describes.
 
 use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, persistent};
-use super::messages::{append, appended, asked, at, confirmed, mark, read, remove, vote, written};
+use super::messages::{
+    append, appended, asked, at, confirmed, log_id, read, remove, vote, written,
+};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
 use holdfast_single_leader::{
     AckRule, Durable, Eviction, PersistentState, ReadRule, Safeguard, Safeguards, SingleLeader,
@@ -27,7 +29,7 @@ fn a_safeguard_is_on_until_it_is_switched_off() {
 fn without_epoch_checks_only_followers_obey() {
     let policy = without(Safeguard::StaleEpochsRejected, MAJORITY);
     let mut bench = Bench::elected(policy, &[1]);
-    assert_eq!(bench.receive(0, append(1, mark(1, 1), &[written(1, 2)], 2)), Effects::none());
+    assert_eq!(bench.receive(0, append(1, log_id(1, 1), &[written(1, 2)], 2)), Effects::none());
 }
 
 #[test]

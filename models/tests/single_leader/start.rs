@@ -1,7 +1,7 @@
 //! Tests how a replica starts, both for the first time and after a crash.
 
 use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles, log, persistent};
-use super::messages::{append, at, mark, opened, request_vote, to, written};
+use super::messages::{append, at, log_id, opened, request_vote, to, written};
 use holdfast_contract::protocol::{Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, Timestamp};
 use holdfast_single_leader::{
@@ -137,9 +137,9 @@ fn the_policy_decides_what_is_kept_for_a_restart() {
     };
     let kept = |persistence| {
         let mut bench = Bench::start(persisting(persistence), 1);
-        bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 0));
-        bench.receive(2, request_vote(2, mark(1, 1)));
-        bench.receive(2, append(2, mark(1, 1), &[opened(2)], 0)).persist
+        bench.receive(0, append(1, log_id(0, 0), &[written(1, 1)], 0));
+        bench.receive(2, request_vote(2, log_id(1, 1)));
+        bench.receive(2, append(2, log_id(1, 1), &[opened(2)], 0)).persist
     };
     assert_eq!(kept(Persistence::BeforeAck), synced(all.clone()));
     assert_eq!(kept(Persistence::WhileSending), synced(all.clone()), "a follower syncs first");
@@ -171,8 +171,8 @@ fn with_high_watermark_truncation_a_replica_that_counts_restarts_keeps_them_too(
 fn restarted_to_checkpoint(persistence: Persistence) -> Vec<u64> {
     let truncation = Truncation::HighWatermark;
     let mut bench = Bench::start(SingleLeader { truncation, ..persisting(persistence) }, 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 1));
-    bench.receive(0, append(1, mark(1, 1), &[written(1, 2)], 1));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1)], 1));
+    bench.receive(0, append(1, log_id(1, 1), &[written(1, 2)], 1));
     bench.restart();
     bench.epochs()
 }
@@ -186,7 +186,7 @@ fn a_restarted_replica_has_replayed_its_log_before_it_leads() {
     };
     let mut bench = Bench::follower(MAJORITY, &[1, 1, 2]);
     assert_eq!(replayed(&bench), Some(at(3)));
-    bench.receive(0, append(3, mark(1, 1), &[opened(3)], 0));
+    bench.receive(0, append(3, log_id(1, 1), &[opened(3)], 0));
     assert_eq!(replayed(&bench), None, "it has replayed entries that are truncated");
 }
 
@@ -194,7 +194,7 @@ fn a_restarted_replica_has_replayed_its_log_before_it_leads() {
 #[test]
 fn under_a_controller_a_new_epoch_is_synced_also_on_a_lazy_disk() {
     let mut bench = Bench::start(SingleLeader { persistence: Persistence::Lazy, ..APPOINTED }, 1);
-    assert_eq!(bench.receive(2, append(2, mark(0, 0), &[], 0)).persist, bench.synced());
+    assert_eq!(bench.receive(2, append(2, log_id(0, 0), &[], 0)).persist, bench.synced());
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Tests how a replica becomes leader, including the kinds of election that need no majority.
 
 use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles};
-use super::messages::{append, done, mark, opened, request_vote, to, vote, written};
+use super::messages::{append, done, log_id, opened, request_vote, to, vote, written};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_single_leader::{AckRule, Election, Role, SingleLeader, Timer};
 
@@ -12,7 +12,7 @@ const BEST: SingleLeader = SingleLeader { election: Election::BestReachable, ..M
 /// Replica 1, which follows replica 0 and holds one entry of epoch 1.
 fn follower(policy: SingleLeader) -> Bench {
     let mut bench = Bench::start(policy, 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1)], 0));
     bench
 }
 
@@ -34,7 +34,7 @@ fn every_member_but_the_suspected_leader_must_agree() {
 #[test]
 fn a_fenced_replica_follows_no_older_leader() {
     let mut bench = follower(FENCED);
-    let effects = bench.receive(2, request_vote(2, mark(0, 0)));
+    let effects = bench.receive(2, request_vote(2, log_id(0, 0)));
     let expected = Effects {
         persist: bench.synced(),
         send: vec![to(2, vote(2, false))],
@@ -42,14 +42,14 @@ fn a_fenced_replica_follows_no_older_leader() {
         ..Effects::none()
     };
     assert_eq!(effects, expected);
-    assert_eq!(bench.receive(0, append(1, mark(1, 1), &[written(1, 2)], 0)), Effects::none());
+    assert_eq!(bench.receive(0, append(1, log_id(1, 1), &[written(1, 2)], 0)), Effects::none());
 }
 
 #[test]
 fn a_fenced_replica_promises_once_in_an_epoch() {
     let mut bench = follower(FENCED);
-    bench.receive(2, request_vote(2, mark(1, 1)));
-    assert_eq!(bench.receive(0, request_vote(2, mark(1, 1))).send, [to(0, vote(2, false))]);
+    bench.receive(2, request_vote(2, log_id(1, 1)));
+    assert_eq!(bench.receive(0, request_vote(2, log_id(1, 1))).send, [to(0, vote(2, false))]);
     assert_eq!(bench.replica().durable.vote, Some(ReplicaId(2)));
 }
 
@@ -83,7 +83,7 @@ fn a_candidate_that_was_refused_does_not_lead_after_a_restart() {
 fn a_candidate_that_follows_by_now_does_not_lead_after_a_restart() {
     let mut bench = follower(BEST);
     bench.fire(Timer::Suspect);
-    bench.receive(2, append(2, mark(1, 1), &[opened(2)], 0));
+    bench.receive(2, append(2, log_id(1, 1), &[opened(2)], 0));
     bench.restart();
     assert_eq!(bench.replica().role, Role::Follower);
 }

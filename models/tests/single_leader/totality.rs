@@ -6,7 +6,7 @@ use holdfast_laws::{Event, Life, happen};
 use proptest::prelude::*;
 
 use super::bench::{Bench, candidate};
-use super::messages::{append, mark, vote};
+use super::messages::{append, log_id, vote};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{Election, Message, Participant, Persistence, SingleLeader, Timer};
@@ -94,6 +94,6 @@ fn the_appointment_of_a_replica_that_no_set_can_hold_is_survived() {
 #[test]
 fn the_last_epoch_is_survived() {
     let mut bench = Bench::start(SingleLeader::majority(3), 1);
-    bench.receive(0, append(u64::MAX, mark(0, 0), &[], 0));
+    bench.receive(0, append(u64::MAX, log_id(0, 0), &[], 0));
     bench.fire(Timer::Suspect);
 }

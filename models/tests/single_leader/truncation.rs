@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, Effects, Inspect, compacted_follower, says};
 use super::messages::{
-    add, append, appended, asked, found, mark, not_appended, opened, read, written,
+    add, append, appended, asked, found, log_id, not_appended, opened, read, written,
 };
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -19,8 +19,8 @@ fn conflicting_entries_are_truncated_with_all_that_follow() {
         let policy = truncating(truncation);
         let mut bench = Bench::start(policy, 1);
         let tail = [written(1, 1), written(1, 2), written(1, 3)];
-        bench.receive(0, append(1, mark(0, 0), &tail, 0));
-        let effects = bench.receive(0, append(3, mark(1, 1), &[opened(3)], 0));
+        bench.receive(0, append(1, log_id(0, 0), &tail, 0));
+        let effects = bench.receive(0, append(3, log_id(1, 1), &[opened(3)], 0));
         assert_eq!(effects, Effects { persist: bench.synced(), ..says(appended(3, 2)) });
         assert_eq!(bench.epochs(), [1, 3], "{truncation:?}");
     }
@@ -34,8 +34,8 @@ fn readers_no_longer_see_truncated_entries() {
         ..truncating(Truncation::EpochAndPosition)
     };
     let mut bench = Bench::start(policy, 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 0));
-    bench.receive(0, append(2, mark(1, 1), &[opened(2)], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1), written(1, 2)], 0));
+    bench.receive(0, append(2, log_id(1, 1), &[opened(2)], 0));
     assert_eq!(bench.positions(), (0, 2));
     assert_eq!(bench.ask(2, 1, read()).reply, [found(2, 1, Some(1), 2)]);
 }
@@ -45,9 +45,9 @@ fn members_follow_the_truncated_log() {
     let policy = SingleLeader { replicas: 4, ..truncating(Truncation::EpochAndPosition) };
     let mut bench = Bench::start(policy, 1);
     let grows = asked(1, 1, 1, add(3));
-    bench.receive(0, append(1, mark(0, 0), &[grows], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[grows], 0));
     assert_eq!(bench.replica().members, ReplicaSet::first(4));
-    bench.receive(0, append(2, mark(0, 0), &[opened(2)], 0));
+    bench.receive(0, append(2, log_id(0, 0), &[opened(2)], 0));
     assert_eq!(bench.replica().members, ReplicaSet::first(3));
 }
 
@@ -55,7 +55,7 @@ fn members_follow_the_truncated_log() {
 fn a_mismatch_before_the_base_resumes_at_the_base() {
     let policy = truncating(Truncation::EpochAndPosition);
     let mut bench = compacted_follower(policy, 3, &[1, 2, 2, 2], 2);
-    let effects = bench.receive(0, append(3, mark(1, 4), &[], 0));
+    let effects = bench.receive(0, append(3, log_id(1, 4), &[], 0));
     assert_eq!(effects, says(not_appended(3, Some(2))));
 }
 
@@ -64,8 +64,8 @@ fn the_acknowledgement_policy_decides_whether_a_truncation_is_synced() {
     let sync = |ack_means| {
         let policy = SingleLeader { ack_means, ..truncating(Truncation::EpochAndPosition) };
         let mut bench = Bench::start(policy, 1);
-        bench.receive(0, append(3, mark(0, 0), &[written(1, 1)], 0));
-        bench.receive(0, append(3, mark(0, 0), &[opened(3)], 0)).persist.map(|kept| kept.sync)
+        bench.receive(0, append(3, log_id(0, 0), &[written(1, 1)], 0));
+        bench.receive(0, append(3, log_id(0, 0), &[opened(3)], 0)).persist.map(|kept| kept.sync)
     };
     assert_eq!(sync(AckMeans::Received), Some(SyncPolicy::Lazy));
     assert_eq!(sync(AckMeans::Flushed), Some(SyncPolicy::BeforeRelease));
@@ -74,8 +74,8 @@ fn the_acknowledgement_policy_decides_whether_a_truncation_is_synced() {
 #[test]
 fn a_truncation_shows_readers_no_uncommitted_entry() {
     let mut bench = Bench::start(SingleLeader::majority(3), 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 0));
-    bench.receive(2, append(2, mark(1, 1), &[opened(2)], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1), written(1, 2)], 0));
+    bench.receive(2, append(2, log_id(1, 1), &[opened(2)], 0));
     assert_eq!((bench.epochs(), bench.positions()), (vec![1, 2], (0, 0)));
 }
 
@@ -84,7 +84,7 @@ fn a_truncation_hides_from_readers_only_the_dropped_entries() {
     let visibility = Visibility::Appended;
     let policy = SingleLeader { visibility, ..truncating(Truncation::HighWatermark) };
     let mut bench = Bench::start(policy, 1);
-    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 1));
-    bench.receive(2, append(2, mark(2, 2), &[], 0));
+    bench.receive(0, append(1, log_id(0, 0), &[written(1, 1), written(1, 2)], 1));
+    bench.receive(2, append(2, log_id(2, 2), &[], 0));
     assert_eq!((bench.epochs(), bench.positions()), (vec![1], (1, 1)));
 }

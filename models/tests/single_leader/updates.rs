@@ -3,7 +3,7 @@
 
 use super::bench::{Bench, Effects, Inspect, MAJORITY, Roles};
 use super::messages::{
-    answer, append, appended, at, done, mark, refused, request_vote, to, value, write, written,
+    answer, append, appended, at, done, log_id, refused, request_vote, to, value, write, written,
 };
 use holdfast_contract::vocabulary::{ClientId, Edit, Key, Operation, Outcome, Refusal, RequestId};
 use holdfast_single_leader::{AckRule, PendingUpdate, Role, SingleLeader};
@@ -19,7 +19,7 @@ fn add(amount: i64) -> Operation {
 fn an_update_is_persisted_and_replicated_while_its_client_waits() {
     let mut bench = Bench::start(MAJORITY, 0);
     let effects = bench.write(1);
-    let copy = append(1, mark(0, 0), &[written(1, 1)], 0);
+    let copy = append(1, log_id(0, 0), &[written(1, 1)], 0);
     let expected = Effects {
         persist: bench.synced(),
         send: vec![to(1, copy.clone()), to(2, copy)],
@@ -129,7 +129,7 @@ fn a_duplicate_waits_in_the_order_of_the_log() {
 #[test]
 fn a_deposed_leader_does_not_refer_clients_to_itself() {
     let mut bench = Bench::leader(MAJORITY, 0);
-    bench.receive(1, request_vote(2, mark(0, 0)));
+    bench.receive(1, request_vote(2, log_id(0, 0)));
     assert_eq!(bench.replica().role, Role::Follower);
     assert_eq!(bench.write(1).reply, [refused(1, Refusal::NotLeader { leader: None })]);
 }

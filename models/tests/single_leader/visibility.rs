@@ -1,7 +1,7 @@
 //! Tests which updates a read sees at the leader and at followers, and which token it returns.
 
 use super::bench::{Bench, Inspect, Roles};
-use super::messages::{append, appended, mark, to, written};
+use super::messages::{append, appended, log_id, to, written};
 use holdfast_single_leader::{AckMeans, AckRule, ReadRule, SingleLeader, Visibility};
 
 /// Five replicas and one acknowledgement, so that acknowledged is less than held by a majority.
@@ -20,7 +20,7 @@ fn a_follower_that_acknowledges_applied_entries_shows_them_by_then() {
     let shown = |ack_means| {
         let policy = SingleLeader { ack_means, ..showing(Visibility::Acknowledged) };
         let mut bench = Bench::start(policy, 1);
-        let effects = bench.receive(0, append(1, mark(0, 0), &[written(1, 1)], 0));
+        let effects = bench.receive(0, append(1, log_id(0, 0), &[written(1, 1)], 0));
         assert_eq!(effects.send, [to(0, appended(1, 1))]);
         bench.positions()
     };

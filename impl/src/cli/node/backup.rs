@@ -104,7 +104,7 @@ fn read(copy: &Path, written: SystemTime) -> Result<String, DiskError> {
                 let Some(durable) = durable.durable() else { return Ok(String::new()) };
                 lag::estimate(copy, durable, written)?;
                 let (position, epoch) = (durable.log.last_position().0, durable.epoch.0);
-                let last = durable.log.last_mark().epoch.0;
+                let last = durable.log.last_id().epoch.0;
                 Ok(format!(
                     ", up to log position {position}, epoch {epoch}, last entry of epoch {last}"
                 ))

@@ -61,7 +61,7 @@ impl<P: Batched> Lingering<P> {
 #[cfg(test)]
 mod tests {
     use holdfast_models::single_leader::{AckRule, Message, SingleLeader};
-    use holdfast_models::vocabulary::{Epoch, LogMark, LogPosition};
+    use holdfast_models::vocabulary::{Epoch, LogId, LogPosition};
 
     use super::*;
 
@@ -73,7 +73,7 @@ mod tests {
     }
 
     fn append() -> Message {
-        let (previous, commit) = (LogMark::default(), LogPosition(0));
+        let (previous, commit) = (LogId::default(), LogPosition(0));
         Message::Append { epoch: Epoch(1), previous, entries: Vec::new(), commit, incarnation: 0 }
     }
 

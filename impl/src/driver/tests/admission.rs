@@ -1,6 +1,6 @@
 //! Tests of which client requests the event loop refuses, and which it has to accept.
 
-use holdfast_models::vocabulary::{Epoch, LogMark, LogPosition};
+use holdfast_models::vocabulary::{Epoch, LogId, LogPosition};
 
 use super::*;
 
@@ -30,7 +30,7 @@ fn a_repetition_of_the_write_that_filled_the_store_is_not_refused() {
 fn a_replica_whose_disk_hangs_is_not_ready_and_names_the_leader() {
     let (mut driver, now) = (unsynced(3), Clock::new().now());
     let (submitter, _) = Submitter::new(8, Vec::new(), Status::new(String::new(), ME, 1), || ());
-    let (leader, previous, commit) = (ReplicaId(1), LogMark::default(), LogPosition::ZERO);
+    let (leader, previous, commit) = (ReplicaId(1), LogId::default(), LogPosition::ZERO);
     let message =
         Message::Append { epoch: Epoch(2), previous, entries: Vec::new(), commit, incarnation: 0 };
     driver.step(Input::Message { from: leader, message }, now);

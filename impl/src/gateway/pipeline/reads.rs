@@ -114,10 +114,10 @@ impl Pipeline {
     pub(super) fn settle(&mut self) {
         let is_versioned = self.read_order == ReadOrder::Version;
         while let Some(entry) = self.entries.get_mut(self.settled) {
-            if entry.is_below(self.settled_mark) {
+            if entry.is_below(self.settled_id) {
                 self.is_failing = false;
                 if !is_versioned {
-                    let mark = self.settled_mark;
+                    let mark = self.settled_id;
                     let outdated = self.entries.iter_mut().filter(|entry| entry.is_below(mark));
                     outdated.for_each(Entry::repeat);
                 }
@@ -131,7 +131,7 @@ impl Pipeline {
             self.settled += 1;
             let Some(end) = entry.marks.as_ref().map(|it| *it.end()) else { continue };
             if is_versioned {
-                self.settled_mark = self.settled_mark.max(entry.unchanged_since().unwrap_or(end));
+                self.settled_id = self.settled_id.max(entry.unchanged_since().unwrap_or(end));
                 // Each change makes all later reads run again, so busy keys get a narrow window.
                 self.narrowing = if entry.earlier.is_some() && entry.unchanged_since().is_none() {
                     self.narrowing.midpoint(MOST_COMMANDS)
@@ -139,7 +139,7 @@ impl Pipeline {
                     self.narrowing.saturating_sub(1)
                 };
             } else {
-                self.settled_mark = end;
+                self.settled_id = end;
             }
         }
     }
@@ -150,7 +150,7 @@ impl Pipeline {
         if self.read_order != ReadOrder::Version {
             return;
         }
-        let (mut mark, window) = (self.settled_mark, self.window());
+        let (mut mark, window) = (self.settled_id, self.window());
         for entry in self.entries.iter_mut().skip(self.settled).take(window) {
             if entry.is_below(mark) {
                 entry.repeat();

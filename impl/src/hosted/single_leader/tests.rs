@@ -3,7 +3,7 @@
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::single_leader::AckTimeout;
 use holdfast_models::vocabulary::{
-    ClientId, Command, Epoch, Key, LogEntry, LogMark, LogPosition, Operation, RequestId,
+    ClientId, Command, Epoch, Key, LogEntry, LogId, LogPosition, Operation, RequestId,
     RequestOptions, Timestamp, Token, Value,
 };
 
@@ -55,7 +55,7 @@ fn merged_writes_fill_a_datagram_and_never_exceed_it() {
         let value = Value::from("v".repeat(length).as_str());
         let operation = Operation::Write { key: Key::from("key"), value };
         let command = Command::Update { client, request, operation };
-        let previous = LogMark { epoch: Epoch(300), position: LogPosition(position - 1) };
+        let previous = LogId { epoch: Epoch(300), position: LogPosition(position - 1) };
         let entries = vec![LogEntry { epoch: Epoch(300), command }];
         Message::Append {
             epoch: Epoch(300),

@@ -7,7 +7,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Answered, ClientId, Content, Key, LogEntry, LogMark, LogPosition, ReplicaSet};
+use super::{Answered, ClientId, Content, Key, LogEntry, LogId, LogPosition, ReplicaSet};
 
 /// The difference between two logs.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -19,14 +19,14 @@ pub struct LogDifference {
     /// The entries that are appended then.
     pub appended: Vec<LogEntry>,
     /// The base of the later log.
-    pub base: LogMark,
+    pub base: LogId,
 }
 
 /// The difference between two stores.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct StoreDifference {
     /// The last entry that the later store has applied.
-    pub applied: LogMark,
+    pub applied: LogId,
     /// The members in the later store.
     pub members: ReplicaSet,
     /// The position of the last deletion in the later store.

@@ -51,7 +51,7 @@ impl fmt::Display for LogPosition {
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
-pub struct LogMark {
+pub struct LogId {
     /// The entry's epoch. This field comes first, so that log ids compare by epoch before position.
     pub epoch: Epoch,
     /// The entry's position in the log.
@@ -116,14 +116,14 @@ pub struct LogEntry {
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Log {
-    base: LogMark,
+    base: LogId,
     entries: Sequence<LogEntry>,
 }
 
 impl Log {
     /// The log of `entries` after `base`.
     #[must_use]
-    pub const fn new(base: LogMark, entries: Sequence<LogEntry>) -> Self {
+    pub const fn new(base: LogId, entries: Sequence<LogEntry>) -> Self {
         Self { base, entries }
     }
 
@@ -135,7 +135,7 @@ impl Log {
 
     /// The log id of the last compacted entry.
     #[must_use]
-    pub const fn base(&self) -> LogMark {
+    pub const fn base(&self) -> LogId {
         self.base
     }
 
@@ -147,9 +147,9 @@ impl Log {
 
     /// The log id of the last entry, or the base if the log is empty.
     #[must_use]
-    pub fn last_mark(&self) -> LogMark {
+    pub fn last_id(&self) -> LogId {
         let position = self.last_position();
-        LogMark { epoch: self.epoch_at(position).unwrap_or(self.base.epoch), position }
+        LogId { epoch: self.epoch_at(position).unwrap_or(self.base.epoch), position }
     }
 
     /// Epoch of the entry at `position`; `None` if it is compacted away or not yet there.
@@ -170,19 +170,19 @@ impl Log {
         self.entries.get((position.0 - self.base.position.0 - 1) as usize)
     }
 
-    /// Whether this log, including its compacted entries, matches another log up to `mark`. Returns
-    /// `None` if the answer depends on the epoch of a compacted entry.
+    /// Whether this log, including its compacted entries, matches another log up to `log_id`.
+    /// Returns `None` if the answer depends on the epoch of a compacted entry.
     ///
     /// Epochs never decrease along a log, and one leader appends all entries of an epoch. So a log
     /// id before the base matches if it has the base's epoch, and conflicts if it has a later
     /// epoch.
     #[must_use]
-    pub fn agrees_with(&self, mark: LogMark) -> Option<bool> {
-        if mark.position >= self.base.position {
-            return Some(self.epoch_at(mark.position) == Some(mark.epoch));
+    pub fn agrees_with(&self, log_id: LogId) -> Option<bool> {
+        if log_id.position >= self.base.position {
+            return Some(self.epoch_at(log_id.position) == Some(log_id.epoch));
         }
-        match mark.epoch.cmp(&self.base.epoch) {
-            _ if mark == LogMark::default() => Some(true),
+        match log_id.epoch.cmp(&self.base.epoch) {
+            _ if log_id == LogId::default() => Some(true),
             Ordering::Less => None,
             Ordering::Equal => Some(true),
             Ordering::Greater => Some(false),
@@ -211,7 +211,7 @@ impl Log {
     pub fn compact_to(&mut self, position: LogPosition) {
         let epoch = self.epoch_at(position).expect("a log is compacted to a position it holds");
         self.entries.drop_first((position.0 - self.base.position.0) as usize);
-        self.base = LogMark { epoch, position };
+        self.base = LogId { epoch, position };
     }
 
     /// Up to `limit` entries after `position`, in order. None if `position` is not held.
@@ -281,8 +281,8 @@ mod tests {
         log
     }
 
-    fn mark(epoch: u64, position: u64) -> LogMark {
-        LogMark { epoch: Epoch(epoch), position: LogPosition(position) }
+    fn log_id(epoch: u64, position: u64) -> LogId {
+        LogId { epoch: Epoch(epoch), position: LogPosition(position) }
     }
 
     #[test]
@@ -297,8 +297,8 @@ mod tests {
     fn compaction_moves_the_base_and_changes_no_remaining_entry() {
         let mut log = log_of(&[1, 1, 2, 3]);
         log.compact_to(LogPosition(3));
-        assert_eq!(log.base(), mark(2, 3));
-        assert_eq!(log.last_mark(), mark(3, 4));
+        assert_eq!(log.base(), log_id(2, 3));
+        assert_eq!(log.last_id(), log_id(3, 4));
         assert_eq!(log.get(LogPosition(3)), None);
         assert_eq!(log.epoch_at(LogPosition(3)), Some(Epoch(2)));
         assert_eq!(log.epoch_at(LogPosition(4)), Some(Epoch(3)));
@@ -308,34 +308,34 @@ mod tests {
     fn truncation_keeps_the_entry_it_names() {
         let mut log = log_of(&[1, 2, 3]);
         log.truncate_after(LogPosition(2));
-        assert_eq!(log.last_mark(), mark(2, 2));
+        assert_eq!(log.last_id(), log_id(2, 2));
     }
 
     #[test]
     fn logs_agree_on_a_mark_they_hold() {
         let log = log_of(&[1, 2, 2]);
-        assert_eq!(log.agrees_with(mark(0, 0)), Some(true));
-        assert_eq!(log.agrees_with(mark(2, 3)), Some(true));
-        assert_eq!(log.agrees_with(mark(1, 3)), Some(false));
-        assert_eq!(log.agrees_with(mark(2, 4)), Some(false));
+        assert_eq!(log.agrees_with(log_id(0, 0)), Some(true));
+        assert_eq!(log.agrees_with(log_id(2, 3)), Some(true));
+        assert_eq!(log.agrees_with(log_id(1, 3)), Some(false));
+        assert_eq!(log.agrees_with(log_id(2, 4)), Some(false));
     }
 
     #[test]
     fn only_the_base_epoch_of_compacted_entries_is_known() {
         let mut log = log_of(&[1, 2, 2, 2]);
         log.compact_to(LogPosition(3));
-        assert_eq!(log.agrees_with(mark(0, 0)), Some(true));
-        assert_eq!(log.agrees_with(mark(2, 2)), Some(true));
-        assert_eq!(log.agrees_with(mark(1, 2)), None);
-        assert_eq!(log.agrees_with(mark(3, 2)), Some(false));
-        assert_eq!(log.agrees_with(mark(2, 3)), Some(true));
-        assert_eq!(log.agrees_with(mark(1, 3)), Some(false));
+        assert_eq!(log.agrees_with(log_id(0, 0)), Some(true));
+        assert_eq!(log.agrees_with(log_id(2, 2)), Some(true));
+        assert_eq!(log.agrees_with(log_id(1, 2)), None);
+        assert_eq!(log.agrees_with(log_id(3, 2)), Some(false));
+        assert_eq!(log.agrees_with(log_id(2, 3)), Some(true));
+        assert_eq!(log.agrees_with(log_id(1, 3)), Some(false));
     }
 
     #[test]
     fn marks_compare_by_epoch_before_length() {
-        assert!(mark(2, 1) > mark(1, 9));
-        assert!(mark(2, 2) > mark(2, 1));
+        assert!(log_id(2, 1) > log_id(1, 9));
+        assert!(log_id(2, 2) > log_id(2, 1));
     }
 
     #[test]

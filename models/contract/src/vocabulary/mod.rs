@@ -30,7 +30,7 @@ pub use difference::{LogDifference, StoreDifference};
 pub use edit::{Edit, Place};
 pub use executed::Executed;
 pub use identity::{ClientId, Epoch, ReplicaId, ReplicaSet, RequestId, Timestamp};
-pub use log::{Command, Log, LogEntry, LogMark, LogPosition};
+pub use log::{Command, Log, LogEntry, LogId, LogPosition};
 pub use operation::{Operation, Outcome};
 pub use persistent::{Map, Sequence};
 pub use quorum::{is_majority, majority, quorums_meet};

@@ -13,7 +13,7 @@ mod timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    ClientId, Command, Executed, Key, LogEntry, LogMark, LogPosition, Map, Operation, Outcome,
+    ClientId, Command, Executed, Key, LogEntry, LogId, LogPosition, Map, Operation, Outcome,
     Refusal, ReplicaSet, RequestId, StoreDifference, Token, Value, added,
 };
 
@@ -46,7 +46,7 @@ pub struct Content {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct StateMachine {
     /// The last entry applied.
-    pub applied: LogMark,
+    pub applied: LogId,
     /// The members, as of that entry.
     pub members: ReplicaSet,
     /// The position of the last deletion. The store keeps no tombstones, so every absent key counts
@@ -142,7 +142,7 @@ impl StateMachine {
 
     /// Applies the next entry of the log.
     pub fn apply(&mut self, entry: &LogEntry) {
-        self.applied = LogMark { epoch: entry.epoch, position: self.applied.position.next() };
+        self.applied = LogId { epoch: entry.epoch, position: self.applied.position.next() };
         self.members = entry.command.members_after(self.members);
         match &entry.command {
             Command::NewEpoch => {}

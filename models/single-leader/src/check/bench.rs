@@ -73,7 +73,7 @@ fn assert_well_formed(policy: &SingleLeader, me: ReplicaId, replica: &Replica) {
 
 fn assert_leader_well_formed(me: ReplicaId, durable: &Durable, leader: &Leader) {
     let last = durable.log.last_position();
-    assert_eq!(leader.tip.applied, durable.log.last_mark(), "the tip is the end of the log");
+    assert_eq!(leader.tip.applied, durable.log.last_id(), "the tip is the end of the log");
     assert!(!leader.followers.contains_key(&me), "a leader does not follow itself");
     for progress in leader.followers.values() {
         assert!(progress.matched < progress.next, "what is acknowledged is not sent next");

@@ -4,7 +4,7 @@ use crate::{
     AckRule, Durable, Participant, PersistentState, Registry, Replica, Role, SingleLeader,
 };
 use holdfast_cluster::{Description, Item};
-use holdfast_contract::vocabulary::{Command, Epoch, LogEntry, LogMark, LogPosition, Operation};
+use holdfast_contract::vocabulary::{Command, Epoch, LogEntry, LogId, LogPosition, Operation};
 
 pub(super) fn participant(policy: &SingleLeader, participant: &Participant) -> Description {
     match participant {
@@ -93,11 +93,11 @@ pub(super) fn content(command: &Command) -> String {
 }
 
 /// An entry by its position and epoch.
-pub(super) fn marked(mark: LogMark) -> String {
-    if mark.position == LogPosition::ZERO {
+pub(super) fn marked(log_id: LogId) -> String {
+    if log_id.position == LogPosition::ZERO {
         "none".to_owned()
     } else {
-        format!("{} · e{}", mark.position, mark.epoch.0)
+        format!("{} · e{}", log_id.position, log_id.epoch.0)
     }
 }
 

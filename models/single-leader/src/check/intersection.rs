@@ -79,7 +79,7 @@ fn election_without(
 ) -> Option<ReplicaId> {
     let lacking: Vec<_> = voters.iter().filter(|it| !log_holds(it.durable, write)).collect();
     let can_win = |Voter { id, durable, leader }: &Voter<'_>| {
-        let last = |it: &Durable| (it.log.last_mark().epoch, it.log.last_position());
+        let last = |it: &Durable| (it.log.last_id().epoch, it.log.last_position());
         let votes: ReplicaSet =
             lacking.iter().filter(|it| last(it.durable) <= last(durable)).map(|it| it.id).collect();
         let is_majority = |of: ReplicaSet| 2 * of.intersection(votes).len() > of.len();

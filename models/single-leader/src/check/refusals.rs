@@ -2,7 +2,7 @@
 
 use super::describe::marked;
 use crate::{Message, Replica};
-use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId};
+use holdfast_contract::vocabulary::{Epoch, LogId, ReplicaId};
 
 /// The reason, if the step from `before` to `after` shows that the message was refused.
 pub(super) fn told(
@@ -39,8 +39,8 @@ pub(super) fn told(
 }
 
 /// Why a voter does not want a candidate whose log ends at `last`.
-fn unfit(voter: &Replica, last: LogMark) -> Option<String> {
-    let own = voter.durable.log.last_mark();
+fn unfit(voter: &Replica, last: LogId) -> Option<String> {
+    let own = voter.durable.log.last_id();
     if voter.doubt.is_some() {
         Some("it is recovering".to_owned())
     } else {

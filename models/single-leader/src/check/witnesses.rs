@@ -141,7 +141,7 @@ properties! { for SingleLeader;
             id == FIRST_LEADER
                 && matches!(replica.role, Role::Follower)
                 && replica.leader.is_some_and(|leader| leader != id)
-                && replica.durable.log.last_mark().epoch > FIRST_EPOCH
+                && replica.durable.log.last_id().epoch > FIRST_EPOCH
         })
     });
 

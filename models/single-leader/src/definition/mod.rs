@@ -304,8 +304,8 @@ const OMISSIONS: Omissions = Omissions {
             "single-replica: Snapshot.snapshot.deleted is not 0",
             "The simulated leaders' snapshots contain no deletion.",
         ),
-        ("single-replica: LogMark.epoch is 0", NO_EMPTY_SNAPSHOT),
-        ("single-replica: LogMark.position is 0", NO_EMPTY_SNAPSHOT),
+        ("single-replica: LogId.epoch is 0", NO_EMPTY_SNAPSHOT),
+        ("single-replica: LogId.position is 0", NO_EMPTY_SNAPSHOT),
         ("single-replica: TakeOver.last.epoch is 0", HANDS_OVER_LATE),
         ("single-replica: TakeOver.last.position is 0", HANDS_OVER_LATE),
         (

@@ -35,7 +35,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Registry;
 use holdfast_contract::vocabulary::{
-    Epoch, LogEntry, LogMark, LogPosition, ReplicaSet, Sequence, StateMachine, Timestamp,
+    Epoch, LogEntry, LogId, LogPosition, ReplicaSet, Sequence, StateMachine, Timestamp,
 };
 
 /// A message between replicas, or between a replica and the controller.
@@ -50,7 +50,7 @@ pub enum Message {
         /// The leader's epoch.
         epoch: Epoch,
         /// The log id of the entry just before `entries` (Raft's `prevLogTerm` and `prevLogIndex`).
-        previous: LogMark,
+        previous: LogId,
         /// The entries to append.
         entries: Vec<LogEntry>,
         /// The position up to which the follower may apply the log, normally the leader's commit
@@ -105,7 +105,7 @@ pub enum Message {
         /// The epoch in which the candidate wants to become leader.
         epoch: Epoch,
         /// The epoch and position of the candidate's last log entry.
-        last: LogMark,
+        last: LogId,
         /// The candidate's incarnation. A candidate that has lost its disk may start a second
         /// election in one epoch, and this number distinguishes the two.
         incarnation: u64,
@@ -180,7 +180,7 @@ pub enum Message {
         /// The sender's current epoch. A pre-vote does not increment it.
         epoch: Epoch,
         /// The epoch and position of the sender's last log entry.
-        last: LogMark,
+        last: LogId,
     },
     /// A member answers that it would vote for the follower. The answer does not bind the member.
     PreVoted {
@@ -194,7 +194,7 @@ pub enum Message {
         epoch: Epoch,
         /// The epoch and position of the leader's last log entry. A follower whose log is less up
         /// to date ignores the message, and waits for its election timeout.
-        last: LogMark,
+        last: LogId,
     },
     /// A replica tells another one its epoch, so that a leader or candidate of an earlier epoch
     /// stops waiting for it.

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use crate::check::predicates::{durable_of, replica_of, replicas};
 use crate::{Durable, Role, SingleLeader, proof};
 use holdfast_cluster::View;
-use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition};
+use holdfast_contract::vocabulary::{Epoch, LogId, LogPosition};
 use holdfast_prove::facts::Facts;
 
 /// Scenarios whose configuration and faults the theorem is about.
@@ -17,18 +17,19 @@ pub const SCENARIOS: &[&str] =
 /// What holds in one state. An entry is named by its epoch and position.
 pub fn facts(view: &View<'_, SingleLeader>, facts: &mut Facts) {
     let logs: Vec<_> =
-        view.ids().filter_map(|id| Some((id, marks(durable_of(view, id)?)))).collect();
+        view.ids().filter_map(|id| Some((id, log_ids(durable_of(view, id)?)))).collect();
     let has = logs.iter().flat_map(|(id, log)| log.iter().map(|entry| (*id, *entry)));
     facts.things::<proof::Replica>(view.ids());
     facts.relation("has", has.map(|(id, entry)| [id.to_string(), named(entry)]));
 
     let disks = view.ids().filter_map(|id| Some((id, view.disk(id).synced.as_deref()?.durable()?)));
-    let synced = disks.flat_map(|(id, disk)| marks(disk).into_iter().map(move |entry| (id, entry)));
+    let synced =
+        disks.flat_map(|(id, disk)| log_ids(disk).into_iter().map(move |entry| (id, entry)));
     facts.relation("synced", synced.map(|(id, entry)| [id.to_string(), named(entry)]));
 
     let entries: BTreeSet<_> = logs.iter().flat_map(|(_, log)| log.iter().copied()).collect();
     let pairs = || entries.iter().flat_map(|one| entries.iter().map(move |other| (*one, *other)));
-    let precedes = |(one, other): &(LogMark, LogMark)| {
+    let precedes = |(one, other): &(LogId, LogId)| {
         let mut both = logs.iter().filter(|(_, log)| log.contains(other));
         one.position <= other.position && both.any(|(_, log)| log.contains(one))
     };
@@ -36,11 +37,11 @@ pub fn facts(view: &View<'_, SingleLeader>, facts: &mut Facts) {
     facts.relation("precedes", is_before);
     facts.function("epoch", entries.iter().map(|entry| (named(*entry), entry.epoch.to_string())));
     facts.relation("created", entries.iter().map(|entry| [named(*entry)]));
-    facts.constant("root", named(LogMark::default()));
+    facts.constant("root", named(LogId::default()));
 
     let committed = view.ids().filter_map(|id| {
         let (log, reached) = (durable_of(view, id)?, replica_of(view, id)?.commit_position);
-        Some(marks(log).into_iter().filter(move |entry| entry.position <= reached))
+        Some(log_ids(log).into_iter().filter(move |entry| entry.position <= reached))
     });
     facts.relation("committed", committed.flatten().map(|entry| [named(entry)]));
 
@@ -61,13 +62,13 @@ pub fn facts(view: &View<'_, SingleLeader>, facts: &mut Facts) {
 }
 
 /// The entries of a log, and the root before them.
-fn marks(durable: &Durable) -> Vec<LogMark> {
+fn log_ids(durable: &Durable) -> Vec<LogId> {
     let entries = durable.log.iter();
-    let marks = entries.map(|(position, entry)| LogMark { epoch: entry.epoch, position });
-    [LogMark::default()].into_iter().chain(marks).collect()
+    let log_ids = entries.map(|(position, entry)| LogId { epoch: entry.epoch, position });
+    [LogId::default()].into_iter().chain(log_ids).collect()
 }
 
-fn named(entry: LogMark) -> String {
+fn named(entry: LogId) -> String {
     if entry.position == LogPosition::ZERO {
         return "the root".to_owned();
     }

@@ -5,7 +5,7 @@
 use std::fmt;
 
 use holdfast_contract::vocabulary::{
-    ClientId, Command, Epoch, LogEntry, LogMark, LogPosition, Operation, ReplicaId, ReplicaSet,
+    ClientId, Command, Epoch, LogEntry, LogId, LogPosition, Operation, ReplicaId, ReplicaSet,
     RequestId, StateMachine, Timestamp,
 };
 
@@ -74,16 +74,16 @@ impl AssumedHistory {
     }
 
     /// The last committed entry.
-    pub(super) fn committed(&self) -> LogMark {
-        self.reigns.last().map_or_else(LogMark::default, |reign| reign.mark(reign.committed))
+    pub(super) fn committed(&self) -> LogId {
+        self.reigns.last().map_or_else(LogId::default, |reign| reign.log_id(reign.committed))
     }
 
     /// The ends of all logs that a replica can have.
-    pub(super) fn marks(&self) -> impl Iterator<Item = LogMark> {
+    pub(super) fn log_ids(&self) -> impl Iterator<Item = LogId> {
         self.reigns.iter().flat_map(|reign| {
-            let is_own = |mark: &LogMark| mark.epoch == reign.epoch;
-            let root = (reign.epoch == FIRST_EPOCH).then(LogMark::default);
-            root.into_iter().chain((1..=reign.log.len()).map(|at| reign.mark(at)).filter(is_own))
+            let is_own = |log_id: &LogId| log_id.epoch == reign.epoch;
+            let root = (reign.epoch == FIRST_EPOCH).then(LogId::default);
+            root.into_iter().chain((1..=reign.log.len()).map(|at| reign.log_id(at)).filter(is_own))
         })
     }
 
@@ -178,16 +178,16 @@ impl Leadership {
         self.log.push(LogEntry { epoch: self.epoch, command });
     }
 
-    fn mark(&self, position: usize) -> LogMark {
+    fn log_id(&self, position: usize) -> LogId {
         let epoch = position.checked_sub(1).map_or(Epoch(0), |at| self.log[at].epoch);
-        LogMark { epoch, position: LogPosition(position as u64) }
+        LogId { epoch, position: LogPosition(position as u64) }
     }
 
     fn entries(&self, start: usize, end: usize, commit: usize) -> Message {
         let (entries, commit) = (self.log[start..end].to_vec(), LogPosition(commit as u64));
         Message::Append {
             epoch: self.epoch,
-            previous: self.mark(start),
+            previous: self.log_id(start),
             entries,
             commit,
             incarnation: self.epoch.0 - 1,

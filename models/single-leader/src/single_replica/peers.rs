@@ -4,7 +4,7 @@
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    Command, Epoch, LogEntry, LogMark, LogPosition, Operation, ReplicaId, ReplicaSet, Request,
+    Command, Epoch, LogEntry, LogId, LogPosition, Operation, ReplicaId, ReplicaSet, Request,
     Timestamp,
 };
 
@@ -132,7 +132,7 @@ impl Cast {
             }
             // A leader readmits only a follower that has its entries. A message may be outdated.
             let position = last;
-            let has_followed = replica.durable.log.last_mark().epoch == epoch;
+            let has_followed = replica.durable.log.last_id().epoch == epoch;
             let current = (self.policy.readmits() && has_followed).then_some(own);
             for incarnation in current.into_iter().chain([own + 1]) {
                 sent.push((leader, Message::Readmit { epoch, position, incarnation }));
@@ -143,7 +143,7 @@ impl Cast {
     fn rivals(&self, rivals: ReplicaSet, sent: &mut Sent) {
         let epochs = (self.history.epoch().0.max(2)..=self.last_epoch().0).map(Epoch);
         for (epoch, last) in
-            epochs.flat_map(|epoch| self.history.marks().map(move |last| (epoch, last)))
+            epochs.flat_map(|epoch| self.history.log_ids().map(move |last| (epoch, last)))
         {
             for rival in rivals.iter().filter(|_| last.epoch < epoch) {
                 let incarnation = last.position.0 % 2;
@@ -159,7 +159,7 @@ impl Cast {
             }
         }
         for (leader, epoch) in self.history.leaders() {
-            let ends = self.history.marks().filter(|last| last.epoch == epoch);
+            let ends = self.history.log_ids().filter(|last| last.epoch == epoch);
             sent.extend(ends.map(|last| (leader, Message::TakeOver { epoch, last })));
         }
     }
@@ -241,7 +241,7 @@ impl Cast {
         }
         let fewest = replica.commit_position.max(self.history.committed().position);
         let ends = [fewest, log.last_position()]
-            .map(|position| Some(LogMark { epoch: log.epoch_at(position)?, position }));
+            .map(|position| Some(LogId { epoch: log.epoch_at(position)?, position }));
         for previous in ends.into_iter().flatten() {
             let entries = vec![LogEntry { epoch, command: Command::NewEpoch }];
             sent.push((
@@ -261,7 +261,7 @@ impl Cast {
         if self.policy.elects_by_majority() {
             sent.push((
                 from,
-                Message::PreVote { epoch: replica.durable.epoch, last: log.last_mark() },
+                Message::PreVote { epoch: replica.durable.epoch, last: log.last_id() },
             ));
         }
     }

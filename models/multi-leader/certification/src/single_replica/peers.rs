@@ -52,7 +52,7 @@ impl Cast {
         sent.extend(waiting.flat_map(|author| {
             [LogPosition(1), end].map(|it| (from, Message::EndsAt(*author, it)))
         }));
-        let (previous, commit) = (log.last_mark(), log.last_position());
+        let (previous, commit) = (log.last_id(), log.last_position());
         let mut append = |entries| {
             sent.push((
                 from,

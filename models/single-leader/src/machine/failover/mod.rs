@@ -17,9 +17,7 @@ mod winning;
 
 use crate::machine::step_context::{Leading, StepContext};
 use crate::{Election, Message, SingleLeader};
-use holdfast_contract::vocabulary::{
-    Epoch, LogMark, LogPosition, Operation, ReplicaId, ReplicaSet,
-};
+use holdfast_contract::vocabulary::{Epoch, LogId, LogPosition, Operation, ReplicaId, ReplicaSet};
 
 impl SingleLeader {
     /// The kind of failover that the settings choose.
@@ -46,7 +44,7 @@ pub(crate) trait Voting {
         step: &mut StepContext<'_>,
         from: ReplicaId,
         election: (Epoch, u64),
-        last: LogMark,
+        last: LogId,
     );
 
     /// Handles the answer to such a request.

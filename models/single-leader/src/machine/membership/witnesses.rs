@@ -8,7 +8,7 @@
 use crate::machine::step_context::{Leading, StepContext};
 use crate::{AckRule, FIRST_LEADER, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
-    Epoch, Log, LogMark, LogPosition, ReplicaId, ReplicaSet, Sequence,
+    Epoch, Log, LogId, LogPosition, ReplicaId, ReplicaSet, Sequence,
 };
 
 impl SingleLeader {
@@ -82,18 +82,13 @@ impl StepContext<'_> {
     ///   election.
     /// - `arbiters`: an arbiter always acknowledges position 0, votes for a candidate whatever its
     ///   log is, and never starts an election.
-    pub(crate) fn acknowledge_as_witness(
-        &mut self,
-        leader: ReplicaId,
-        epoch: Epoch,
-        last: LogMark,
-    ) {
+    pub(crate) fn acknowledge_as_witness(&mut self, leader: ReplicaId, epoch: Epoch, last: LogId) {
         if self.policy.arbiters.contains(self.me) {
             // An arbiter stores nothing, so it acknowledges position 0. That commits nothing, but
             // shows the leader that the arbiter is up.
             return self.confirm_appended(leader, epoch, LogPosition::ZERO);
         }
-        let is_news = last > self.replica.durable.log.last_mark();
+        let is_news = last > self.replica.durable.log.last_id();
         if is_news && self.policy.has(Safeguard::WitnessRemembers) {
             let mut blank = self.replica.durable.snapshot.clone();
             blank.applied = last;

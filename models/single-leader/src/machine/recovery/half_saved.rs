@@ -2,7 +2,7 @@
 //! compute the state that a replica finds if only the first file was written.
 
 use crate::{Durable, Part, PersistentState, SAVING_ORDER, Safeguard, SingleLeader};
-use holdfast_contract::vocabulary::{Log, LogMark, LogPosition, Sequence, StateMachine};
+use holdfast_contract::vocabulary::{Log, LogId, LogPosition, Sequence, StateMachine};
 
 /// The state on disk after a crash between the two writes that replace `earlier` by `later`, or
 /// `None` if that save is atomic. See [`holdfast_contract::protocol::Protocol::half_saved`].
@@ -68,7 +68,7 @@ fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> Sta
 /// log ends before that entry, begins after it, or has a different entry at that position. The
 /// model checker can skip the last of these tests, by switching off the safeguard
 /// `snapshot-continued`.
-fn continued(policy: &SingleLeader, log: &Log, applied: LogMark) -> Log {
+fn continued(policy: &SingleLeader, log: &Log, applied: LogId) -> Log {
     let is_same = |epoch| epoch == applied.epoch || !policy.has(Safeguard::SnapshotContinued);
     if !log.epoch_at(applied.position).is_some_and(is_same) {
         return Log::new(applied, Sequence::default());
@@ -86,5 +86,5 @@ pub(crate) fn is_half_saved(policy: &SingleLeader, durable: &Durable) -> bool {
     let applied = snapshot.applied.position;
     let is_data_newer = snapshot.registers().any(|(key, _)| snapshot.written(key) > applied);
     let is_alone = applied > LogPosition::ZERO && log.entries().is_empty();
-    is_data_newer || log.last_mark().epoch > *epoch || is_alone && policy.compact_keeping > 0
+    is_data_newer || log.last_id().epoch > *epoch || is_alone && policy.compact_keeping > 0
 }

@@ -117,7 +117,7 @@ impl SingleLeader {
         position: LogPosition,
         incarnation: u64,
     ) -> bool {
-        let (durable, last) = (&replica.durable, replica.durable.log.last_mark());
+        let (durable, last) = (&replica.durable, replica.durable.log.last_id());
         // A replica that is trusted after a loss can take other entries from a deposed leader.
         // Where any replica can, the incarnation would grow without end.
         let is_trusted = self.rejoin == Rejoin::Trusted

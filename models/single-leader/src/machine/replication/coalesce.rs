@@ -7,7 +7,7 @@
 //! messages without merging them, and the property `messages-copy-the-log` tries the merge.
 
 use crate::{Message, SingleLeader};
-use holdfast_contract::vocabulary::{Command, Key, LogEntry, LogMark, Operation, Outcome, Value};
+use holdfast_contract::vocabulary::{Command, Key, LogEntry, LogId, Operation, Outcome, Value};
 
 impl SingleLeader {
     /// Merges `later` into `earlier`, which is the previous message to the same replica. Returns
@@ -50,9 +50,9 @@ impl SingleLeader {
 }
 
 /// The log id of the last of `entries`, which follow `previous`. Without entries, it is `previous`.
-fn end(previous: LogMark, entries: &[LogEntry]) -> LogMark {
+fn end(previous: LogId, entries: &[LogEntry]) -> LogId {
     let epoch = entries.last().map_or(previous.epoch, |entry| entry.epoch);
-    LogMark { epoch, position: previous.position.plus(entries.len()) }
+    LogId { epoch, position: previous.position.plus(entries.len()) }
 }
 
 /// An upper bound on the encoded size of a message without its entries, in bytes. Each number takes

@@ -10,7 +10,7 @@ use crate::machine::replay::apply_to;
 use crate::machine::step_context::StepContext;
 use crate::{AckMeans, Durable, Message, Role, Safeguard, Truncation, Visibility};
 use holdfast_contract::protocol::SyncPolicy;
-use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId};
+use holdfast_contract::vocabulary::{Epoch, LogEntry, LogId, LogPosition, ReplicaId};
 
 impl StepContext<'_> {
     /// Handles an `Append` from the leader, and appends its entries if they continue this replica's
@@ -31,7 +31,7 @@ impl StepContext<'_> {
         &mut self,
         from: ReplicaId,
         epoch: Epoch,
-        previous: LogMark,
+        previous: LogId,
         entries: Vec<LogEntry>,
         commit: LogPosition,
     ) {
@@ -51,7 +51,7 @@ impl StepContext<'_> {
         &mut self,
         from: ReplicaId,
         epoch: Epoch,
-        previous: LogMark,
+        previous: LogId,
         entries: &[LogEntry],
     ) -> Option<LogPosition> {
         if !self.accept_leader(from, epoch) {
@@ -122,7 +122,7 @@ impl StepContext<'_> {
     fn agrees_with_compacted(
         &self,
         epoch: Epoch,
-        previous: LogMark,
+        previous: LogId,
         entries: &[LogEntry],
     ) -> Option<bool> {
         let log = &self.replica.durable.log;
@@ -136,12 +136,12 @@ impl StepContext<'_> {
         let position = previous.position.plus(entries.len());
         let epoch = entries.last().map_or(previous.epoch, |entry| entry.epoch);
         let reaches_base = position >= log.base().position;
-        if reaches_base { Some(true) } else { log.agrees_with(LogMark { epoch, position }) }
+        if reaches_base { Some(true) } else { log.agrees_with(LogId { epoch, position }) }
     }
 
     /// The position in this log after which the message's entries belong, or `None` if this log is
     /// known not to contain `previous`.
-    fn position_of(&self, previous: LogMark) -> Option<LogPosition> {
+    fn position_of(&self, previous: LogId) -> Option<LogPosition> {
         let log = &self.replica.durable.log;
         if !self.policy.has(Safeguard::PrefixChecked) {
             return Some(previous.position.min(log.last_position()));
@@ -236,7 +236,7 @@ impl StepContext<'_> {
     ///   entries after its commit index, and asks the leader to resend from there (`resume`). It
     ///   also removes the entries from `m.previous` on, since this setting can lose a committed
     ///   entry. It removes nothing if its log is merely too short, and ends before `m.previous`.
-    pub(crate) fn on_mismatch(&mut self, leader: ReplicaId, previous: LogMark) {
+    pub(crate) fn on_mismatch(&mut self, leader: ReplicaId, previous: LogId) {
         let last = self.replica.durable.log.last_position();
         let is_gap = previous.position > last;
         let is_compacted = previous.position <= self.replica.durable.log.base().position;
@@ -261,7 +261,7 @@ impl StepContext<'_> {
     /// The last position before `previous` at which this log may match the leader's. Epochs never
     /// decrease along a log, so an entry with a later epoch than `previous` cannot be in the
     /// leader's log before `previous`. This skips whole epochs at once (Kafka, KIP-279).
-    fn last_plausible_position(&self, previous: LogMark) -> LogPosition {
+    fn last_plausible_position(&self, previous: LogId) -> LogPosition {
         let log = &self.replica.durable.log;
         let mut position = log.last_position().min(previous.position.previous());
         while position > log.base().position

@@ -8,7 +8,7 @@
 //! `every-pace-compacts-alike` checks that this changes only the timing.
 
 use crate::{Message, SingleLeader};
-use holdfast_contract::vocabulary::LogMark;
+use holdfast_contract::vocabulary::LogId;
 
 /// How many entries the leader keeps while a follower receives a snapshot. At 10,000 writes a
 /// second, this allows more than a minute for the transfer.
@@ -42,7 +42,7 @@ impl Message {
         if count >= entries.len() {
             entries.clear();
         } else if let Some(last) = entries.drain(..count).next_back() {
-            *previous = LogMark { epoch: last.epoch, position: previous.position.plus(count) };
+            *previous = LogId { epoch: last.epoch, position: previous.position.plus(count) };
         }
     }
 
@@ -54,7 +54,7 @@ impl Message {
         };
         let first = entries.len() / 2;
         let last = entries.get(first.checked_sub(1)?)?;
-        let previous = LogMark { epoch: last.epoch, position: previous.position.plus(first) };
+        let previous = LogId { epoch: last.epoch, position: previous.position.plus(first) };
         let entries = entries.split_off(first);
         Some(Self::Append {
             epoch: *epoch,

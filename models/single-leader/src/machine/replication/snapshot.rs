@@ -68,11 +68,11 @@ impl StepContext<'_> {
         }
         let log = Log::new(snapshot.applied, entries);
         if self.keeps_no_data() {
-            return self.acknowledge_as_witness(from, epoch, log.last_mark());
+            return self.acknowledge_as_witness(from, epoch, log.last_id());
         }
         let position = log.last_position();
         let base = self.replica.durable.log.base();
-        match self.replica.durable.log.agrees_with(log.last_mark()) {
+        match self.replica.durable.log.agrees_with(log.last_id()) {
             Some(false) => self.replace_log(snapshot, log),
             // The message ends before this replica's last compacted entry, so the logs cannot be
             // compared. Holdfast's leaders never cause this case, because they send their whole

@@ -5,7 +5,7 @@
 use holdfast_cluster::Handled;
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    ClientId, Command, Epoch, LogMark, LogPosition, ReplicaId, RequestId,
+    ClientId, Command, Epoch, LogId, LogPosition, ReplicaId, RequestId,
 };
 use holdfast_prove::refinement::{Side, Thing};
 
@@ -47,10 +47,10 @@ impl Things<'_> {
     pub(super) fn forget(&mut self, is: Machine<'_>, nonce: u64) {
         let durable = is.durable;
         let committed = is.committed().unwrap_or(durable.log.base());
-        self.show_up_to(Side::Before, "created", &[], durable.log.last_mark());
+        self.show_up_to(Side::Before, "created", &[], durable.log.last_id());
         self.show_up_to(Side::Before, "decided", &[], committed);
         self.show_committed(Side::Before, durable.epoch, committed.position);
-        let (epoch, last) = (self.epoch(durable.epoch), self.entry(durable.log.last_mark()));
+        let (epoch, last) = (self.epoch(durable.epoch), self.entry(durable.log.last_id()));
         let nonce = self.nonce(nonce);
         self.take("forget", &[epoch, last, nonce]);
         if let Some(candidate) = durable.vote.map(|id| self.replica(id)) {
@@ -79,7 +79,7 @@ impl Things<'_> {
             self.account.show(side, "chose", &[me, epoch, candidate]);
         }
         for voter in machine.votes().unwrap_or_default().iter() {
-            self.show_granted(side, (voter, self.id), durable.epoch, durable.log.last_mark());
+            self.show_granted(side, (voter, self.id), durable.epoch, durable.log.last_id());
         }
         let committed = machine.committed().unwrap_or(durable.log.base());
         self.show_committed(side, durable.epoch, committed.position);
@@ -87,7 +87,7 @@ impl Things<'_> {
 
     /// The leader of `epoch` has committed its own entries up to `position`.
     pub(super) fn show_committed(&mut self, side: Side, epoch: Epoch, position: LogPosition) {
-        for entry in self.those(|mark| mark.epoch == epoch && mark.position <= position) {
+        for entry in self.those(|log_id| log_id.epoch == epoch && log_id.position <= position) {
             self.account.show(side, "committed", &[entry]);
         }
     }
@@ -105,7 +105,7 @@ impl Things<'_> {
             && was.votes().is_some()
             && (*epoch, *incarnation) == (was.durable.epoch, was.durable.incarnation)
         {
-            self.show_granted(Side::Before, (*from, self.id), *epoch, was.durable.log.last_mark());
+            self.show_granted(Side::Before, (*from, self.id), *epoch, was.durable.log.last_id());
         }
         for (to, sent) in step.sent {
             if let (Message::Vote { epoch, granted: true, .. }, Message::RequestVote { last, .. }) =
@@ -121,7 +121,7 @@ impl Things<'_> {
         side: Side,
         (voter, candidate): (ReplicaId, ReplicaId),
         epoch: Epoch,
-        last: LogMark,
+        last: LogId,
     ) {
         let things =
             [self.replica(voter), self.epoch(epoch), self.replica(candidate), self.entry(last)];
@@ -145,7 +145,7 @@ impl Step<'_, '_> {
             && self.step.sent.iter().any(grants)
         {
             let (candidate, epoch) = (things.replica(candidate), things.epoch(is.epoch));
-            let (theirs, own) = (things.entry(*last), things.entry(was.log.last_mark()));
+            let (theirs, own) = (things.entry(*last), things.entry(was.log.last_id()));
             things.take("vote", &[candidate, epoch, theirs, own]);
         }
     }

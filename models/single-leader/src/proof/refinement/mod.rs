@@ -20,7 +20,7 @@ use std::sync::OnceLock;
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    ClientId, LogMark, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, RequestId,
+    ClientId, LogId, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, RequestId,
 };
 use holdfast_prove::refinement::{Refinement, Side, Thing};
 
@@ -191,8 +191,8 @@ impl<'a> Machine<'a> {
     }
 
     /// The entry at its commit index.
-    fn committed(self) -> Option<LogMark> {
-        things::mark_at(self.durable, self.replica?.commit_position)
+    fn committed(self) -> Option<LogId> {
+        things::id_at(self.durable, self.replica?.commit_position)
     }
 }
 
@@ -252,11 +252,10 @@ impl Step<'_, '_> {
             return self.keeps_leading();
         }
         let (was, things) = (self.was.durable, &mut *self.things);
-        let (epoch, last) =
-            (things.epoch(self.is.durable.epoch), things.entry(was.log.last_mark()));
+        let (epoch, last) = (things.epoch(self.is.durable.epoch), things.entry(was.log.last_id()));
         let voter = self.message.filter(|(_, it)| matches!(it, Message::Vote { .. }));
         let votes = voter.iter().fold(votes.unwrap_or_default(), |all, (from, _)| all.with(*from));
-        let quorum = things.quorum(votes, was, was.log.last_mark());
+        let quorum = things.quorum(votes, was, was.log.last_id());
         if things.theorem == Theorem::Raft {
             things.take("count", &[epoch, quorum, last]);
         }
@@ -274,7 +273,7 @@ impl Step<'_, '_> {
         let (was, is, me) = (self.was.durable, self.is.durable, self.step.me);
         let (leads, begins) = (self.keeps_leading(), is.epoch > was.epoch && is.vote == Some(me));
         let things = &mut *self.things;
-        let (epoch, last) = (things.epoch(is.epoch), things.entry(was.log.last_mark()));
+        let (epoch, last) = (things.epoch(is.epoch), things.entry(was.log.last_id()));
         // Epochs are dealt out in turn to all possible replicas.
         if (is.epoch.0 - 1) % u64::from(ReplicaSet::CAPACITY) == u64::from(me.0) {
             things.account.show(Side::Before, "owns", &[things.me, epoch]);
@@ -296,7 +295,7 @@ impl Step<'_, '_> {
     /// Changes of the epoch and the vote. Returns the votes that it had as a candidate.
     fn vote(&mut self) -> Option<ReplicaSet> {
         let (was, is, things) = (self.was.durable, self.is.durable, &mut *self.things);
-        let (epoch, last) = (things.epoch(is.epoch), things.entry(was.log.last_mark()));
+        let (epoch, last) = (things.epoch(is.epoch), things.entry(was.log.last_id()));
         let joins = is.epoch > was.epoch;
         let mut votes = self.was.votes().filter(|_| !joins);
         match (is.vote.filter(|_| joins || is.vote != was.vote), self.message) {
@@ -320,15 +319,15 @@ impl Step<'_, '_> {
     }
 
     /// Returns the commit index afterwards: a joint change ends after a commit.
-    fn append(&mut self) -> Option<LogMark> {
+    fn append(&mut self) -> Option<LogId> {
         let epoch = self.things.epoch(self.is.durable.epoch);
-        let (mut last, mut index) = (self.was.durable.log.last_mark(), self.was.committed());
-        for (mark, kind) in self.things.appended.clone() {
+        let (mut last, mut index) = (self.was.durable.log.last_id(), self.was.committed());
+        for (log_id, kind) in self.things.appended.clone() {
             if kind == Appended::End {
                 index = self.commit_before_the_end(last, index).or(index);
             }
             let things = &mut *self.things;
-            let (old, new) = (things.entry(last), things.entry(mark));
+            let (old, new) = (things.entry(last), things.entry(log_id));
             let committed = things.entry(index.unwrap_or_default());
             match (kind, things.theorem) {
                 (Appended::Change, Theorem::Raft) => {
@@ -342,33 +341,33 @@ impl Step<'_, '_> {
                     things.take("append", &[epoch, old, new])
                 }
             }
-            last = mark;
+            last = log_id;
         }
         index
     }
 
     /// Commits the latest entry beyond `index` that old and new members hold, while the log ends
     /// with `last`.
-    fn commit_before_the_end(&mut self, last: LogMark, index: Option<LogMark>) -> Option<LogMark> {
+    fn commit_before_the_end(&mut self, last: LogId, index: Option<LogId>) -> Option<LogId> {
         let is = self.is.durable;
         let reached =
             self.is.committed().map_or(last.position, |it| it.position.min(last.position));
         let beyond = (index.map_or(0, |it| it.position.0) + 1..=reached.0).map(LogPosition);
         let is_held = |at: &LogPosition| self.things.change.decides(self.holders(*at), last);
-        let mark = things::mark_at(is, beyond.rev().find(is_held)?)?;
-        let (epoch, entry) = (self.things.epoch(is.epoch), self.things.entry(mark));
-        if self.holders(mark.position).contains(self.step.me) {
+        let log_id = things::id_at(is, beyond.rev().find(is_held)?)?;
+        let (epoch, entry) = (self.things.epoch(is.epoch), self.things.entry(log_id));
+        if self.holders(log_id.position).contains(self.step.me) {
             self.things.take("sync", &[entry]);
             self.things.take("acknowledge", &[epoch, entry, entry]);
         }
-        self.commit_up_to(mark, last);
-        Some(mark)
+        self.commit_up_to(log_id, last);
+        Some(log_id)
     }
 
     /// A follower has no commit index.
-    fn receive(&mut self) -> Option<LogMark> {
-        let last = self.is.durable.log.last_mark();
-        if !self.things.precedes(last, self.was.durable.log.last_mark()) {
+    fn receive(&mut self) -> Option<LogId> {
+        let last = self.is.durable.log.last_id();
+        if !self.things.precedes(last, self.was.durable.log.last_id()) {
             let (epoch, last) = (self.things.epoch(self.is.durable.epoch), self.things.entry(last));
             self.things.take("receive", &[epoch, last]);
         }
@@ -378,28 +377,27 @@ impl Step<'_, '_> {
     /// Syncs, and the acknowledgements of followers and of the leader's own disk.
     fn disk(&mut self) {
         let (is, things) = (self.is.durable, &mut *self.things);
-        let (epoch, synced) =
-            (things.epoch(is.epoch), things.entry(self.is.synced.log.last_mark()));
+        let (epoch, synced) = (things.epoch(is.epoch), things.entry(self.is.synced.log.last_id()));
         things.take("sync", &[synced]);
         if let (Some(nonce), None) = (self.was.nonce, self.is.nonce) {
             let arguments = things.rejoining(self.is, nonce);
             things.take("rejoin", &arguments);
         }
         let counted = self.is.leader().map_or(LogPosition::ZERO, |it| it.synced);
-        let own = things::mark_at(is, counted.max(self.is.synced.log.last_position()));
+        let own = things::id_at(is, counted.max(self.is.synced.log.last_position()));
         let has_led = self.was.leader().or(self.is.leader()).is_some();
-        let own = own.or(Some(self.is.synced.log.last_mark()));
+        let own = own.or(Some(self.is.synced.log.last_id()));
         let own = own.filter(|it| has_led && it.epoch == is.epoch);
-        if let Some(own) = own.map(|mark| things.entry(mark)) {
+        if let Some(own) = own.map(|log_id| things.entry(log_id)) {
             things.take("acknowledge", &[epoch, own, own]);
         }
         for (_, message) in self.step.sent {
             let Message::Appended { position, .. } = *message else { continue };
             let in_message = self.heard.as_ref().and_then(|chain| chain.at(position));
-            let mark = in_message.unwrap_or(LogMark { epoch: is.epoch, position });
-            let is_compacted = position < is.log.base().position && mark != LogMark::default();
-            let own = things.entry(if is_compacted { is.log.base() } else { mark });
-            let entry = things.entry(mark);
+            let log_id = in_message.unwrap_or(LogId { epoch: is.epoch, position });
+            let is_compacted = position < is.log.base().position && log_id != LogId::default();
+            let own = things.entry(if is_compacted { is.log.base() } else { log_id });
+            let entry = things.entry(log_id);
             things.take("acknowledge", &[epoch, entry, own]);
         }
     }
@@ -413,22 +411,22 @@ impl Step<'_, '_> {
         }
     }
 
-    fn commit(&mut self, index: Option<LogMark>) {
-        let advances = |it: &LogMark| index.is_none_or(|index| index.position < it.position);
+    fn commit(&mut self, index: Option<LogId>) {
+        let advances = |it: &LogId| index.is_none_or(|index| index.position < it.position);
         // A leader that crashes within the step shows only by its snapshot what it has committed.
         let (is, base) = (self.is.durable, self.is.durable.log.base());
         let first = self.was.leader().filter(|_| advances(&base)).map(|it| it.epoch_start);
-        let compacted = first.and_then(|first| things::mark_at(is, first.max(base.position)));
-        if let Some(mark) = self.is.committed().or(compacted).filter(advances) {
-            self.commit_up_to(mark, self.is.durable.log.last_mark());
+        let compacted = first.and_then(|first| things::id_at(is, first.max(base.position)));
+        if let Some(log_id) = self.is.committed().or(compacted).filter(advances) {
+            self.commit_up_to(log_id, self.is.durable.log.last_id());
         }
     }
 
-    fn commit_up_to(&mut self, mark: LogMark, last: LogMark) {
-        let (is, holders) = (self.is.durable, self.holders(mark.position));
+    fn commit_up_to(&mut self, log_id: LogId, last: LogId) {
+        let (is, holders) = (self.is.durable, self.holders(log_id.position));
         let things = &mut *self.things;
         let (epoch, quorum) = (things.epoch(is.epoch), things.quorum(holders, is, last));
-        let (entry, last) = (things.entry(mark), things.entry(last));
+        let (entry, last) = (things.entry(log_id), things.entry(last));
         things.take("commit", &[epoch, entry, quorum, last]);
     }
 
@@ -548,7 +546,7 @@ impl Step<'_, '_> {
         let things = &mut *self.things;
         let (epoch, read) = (things.epoch(is.epoch), things.read(client, request));
         let (quorum, last) =
-            (things.quorum(confirming, is, is.log.last_mark()), things.entry(is.log.last_mark()));
+            (things.quorum(confirming, is, is.log.last_id()), things.entry(is.log.last_id()));
         [epoch, read, things.entry_at(is, position), quorum, last]
     }
 }

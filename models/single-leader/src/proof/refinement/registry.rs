@@ -6,7 +6,7 @@
 //! list corresponds to the in-sync set together with the eligible leader replicas.
 
 use holdfast_cluster::{Handled, Place};
-use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, LogId, ReplicaId, ReplicaSet};
 use holdfast_prove::refinement::Side;
 
 use super::Step;
@@ -23,7 +23,7 @@ pub(super) fn take(
     things.account.show(Side::After, "holds", &[me, new]);
     things.show_registry(Side::After, is);
     let Some(was) = stored(step.before) else {
-        let (root, first) = (things.entry(LogMark::default()), things.epoch(FIRST_EPOCH));
+        let (root, first) = (things.entry(LogId::default()), things.epoch(FIRST_EPOCH));
         for (relation, thing) in [("has", root), ("synced", root), ("spent", first)] {
             things.account.show(Side::After, relation, &[me, thing]);
         }
@@ -81,7 +81,7 @@ impl Step<'_, '_> {
             Some(was) if was.registry.version == is.registry.version => {}
             Some(_) => things.take("learn", &[epoch, version, awaited]),
             None => {
-                let last = things.entry(self.was.durable.log.last_mark());
+                let last = things.entry(self.was.durable.log.last_id());
                 things.take("take office", &[epoch, last, version, awaited]);
             }
         }
@@ -92,7 +92,7 @@ impl Step<'_, '_> {
     /// sender.
     fn recognise(&mut self) {
         let epoch = self.is.durable.epoch;
-        let [had, has] = [self.was, self.is].map(|it| it.durable.log.last_mark().epoch == epoch);
+        let [had, has] = [self.was, self.is].map(|it| it.durable.log.last_id().epoch == epoch);
         if let Some((leader, _)) = self.message.filter(|_| has && !had) {
             let (leader, epoch) = (self.things.replica(leader), self.things.epoch(epoch));
             self.things.take("recognise", &[leader, epoch]);
@@ -110,7 +110,7 @@ impl Step<'_, '_> {
             let (replica, entry) =
                 (things.replica(id), things.entry_at(self.is.durable, is.matched(id)));
             // That holds from the start.
-            let root = things.entry(LogMark::default());
+            let root = things.entry(LogId::default());
             things.account.show(Side::Before, "acked", &[replica, root]);
             things.take("propose", &[epoch, version, replica, entry]);
         }

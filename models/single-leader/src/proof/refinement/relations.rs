@@ -2,10 +2,10 @@
 //! the receiver of a message use the same translation, so the receiver may assume only those facts
 //! that were checked when the message was sent.
 
-use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition, ReplicaId};
+use holdfast_contract::vocabulary::{Epoch, LogId, LogPosition, ReplicaId};
 use holdfast_prove::refinement::{Side, Thing};
 
-use super::things::{Chain, Things, mark_at};
+use super::things::{Chain, Things, id_at};
 use super::{Machine, Theorem};
 use crate::{Durable, Leader, Message};
 
@@ -15,7 +15,7 @@ impl Things<'_> {
     pub(super) fn name(&mut self, machine: Machine<'_>) {
         self.epoch(machine.durable.epoch);
         self.epoch(machine.synced.epoch);
-        self.entry(machine.synced.log.last_mark());
+        self.entry(machine.synced.log.last_id());
         let Some(leader) = machine.leader().filter(|_| self.theorem.has_reads()) else { return };
         let waiting = leader.reads.iter().map(|it| it.round);
         waiting.chain([leader.round + 1]).for_each(|round| _ = self.round(round));
@@ -26,7 +26,7 @@ impl Things<'_> {
         let (me, Machine { durable, synced, .. }) = (self.me, machine);
         // An appointed leader gives no vote: its first entry shows that it has taken office.
         let has_led =
-            self.theorem == Theorem::InSyncSet && synced.log.last_mark().epoch == synced.epoch;
+            self.theorem == Theorem::InSyncSet && synced.log.last_id().epoch == synced.epoch;
         for (epoch, thing) in self.epochs.clone() {
             if epoch < synced.epoch {
                 self.account.show(side, "left", &[me, thing]);
@@ -37,7 +37,7 @@ impl Things<'_> {
         }
         self.show_log(side, "has", durable);
         self.show_log(side, "synced", synced);
-        let (epoch, last) = (self.epoch(durable.epoch), self.entry(durable.log.last_mark()));
+        let (epoch, last) = (self.epoch(durable.epoch), self.entry(durable.log.last_id()));
         if let Some(candidate) = durable.vote {
             let candidate = self.replica(candidate);
             self.account.show(side, "voted", &[me, epoch, candidate]);
@@ -60,12 +60,12 @@ impl Things<'_> {
         }
     }
 
-    fn show_leader(&mut self, side: Side, leader: &Leader, durable: &Durable, committed: LogMark) {
+    fn show_leader(&mut self, side: Side, leader: &Leader, durable: &Durable, committed: LogId) {
         let (me, epoch) = (self.me, self.epoch(durable.epoch));
         self.account.show(side, "leads", &[me, epoch]);
         self.account.show(side, "won", &[me, epoch]);
-        self.show_up_to(side, "logged", &[epoch], durable.log.last_mark());
-        let tip = self.entry(durable.log.last_mark());
+        self.show_up_to(side, "logged", &[epoch], durable.log.last_id());
+        let tip = self.entry(durable.log.last_id());
         self.account.show(side, "tip", &[me, tip]);
         if committed.position >= leader.epoch_start && self.theorem != Theorem::Synchronous {
             let index = self.entry(committed);
@@ -107,10 +107,10 @@ impl Things<'_> {
         let sender = self.replica(from);
         match *message {
             Message::Append { epoch, commit, .. } | Message::Snapshot { epoch, commit, .. } => {
-                let Some(Chain(marks)) = Chain::in_message(message) else { return };
+                let Some(Chain(log_ids)) = Chain::in_message(message) else { return };
                 let (is_snapshot, last) =
-                    (matches!(message, Message::Snapshot { .. }), marks[marks.len() - 1]);
-                let commit = if is_snapshot { commit.max(marks[0].position) } else { commit };
+                    (matches!(message, Message::Snapshot { .. }), log_ids[log_ids.len() - 1]);
+                let commit = if is_snapshot { commit.max(log_ids[0].position) } else { commit };
                 if self.theorem == Theorem::RaftRecovery {
                     self.show_committed(side, epoch, commit.min(last.position));
                 }
@@ -118,7 +118,7 @@ impl Things<'_> {
                 self.account.show(side, "won", &[sender, epoch]);
                 self.show_up_to(side, "logged", &[epoch], last);
                 let is_decided =
-                    |mark: LogMark| mark.position <= commit && self.precedes(mark, last);
+                    |log_id: LogId| log_id.position <= commit && self.precedes(log_id, last);
                 for thing in self.those(is_decided) {
                     self.account.show(side, "decided", &[thing]);
                 }
@@ -164,10 +164,10 @@ impl Things<'_> {
     /// The entries in a log, and those that its snapshot stands for.
     #[track_caller]
     fn show_log(&mut self, side: Side, relation: &str, durable: &Durable) {
-        let is_there = |mark: LogMark| {
-            mark_at(durable, mark.position) == Some(mark)
-                || mark.position < durable.log.base().position
-                    && (self.precedes(mark, durable.log.base()))
+        let is_there = |log_id: LogId| {
+            id_at(durable, log_id.position) == Some(log_id)
+                || log_id.position < durable.log.base().position
+                    && (self.precedes(log_id, durable.log.base()))
         };
         for thing in self.those(is_there) {
             self.account.show(side, relation, &[self.me, thing]);
@@ -176,22 +176,16 @@ impl Things<'_> {
 
     /// `relation` holds for `first` with `last`, and with each entry that precedes it.
     #[track_caller]
-    pub(super) fn show_up_to(
-        &mut self,
-        side: Side,
-        relation: &str,
-        first: &[Thing],
-        last: LogMark,
-    ) {
+    pub(super) fn show_up_to(&mut self, side: Side, relation: &str, first: &[Thing], last: LogId) {
         self.entry(last);
-        for thing in self.those(|mark| self.precedes(mark, last)) {
+        for thing in self.those(|log_id| self.precedes(log_id, last)) {
             self.account.show(side, relation, &[first, &[thing]].concat());
         }
     }
 
     fn show_acknowledged(&mut self, side: Side, by: ReplicaId, epoch: Epoch, to: LogPosition) {
         let replica = self.replica(by);
-        for thing in self.those(|mark| mark.epoch == epoch && mark.position <= to) {
+        for thing in self.those(|log_id| log_id.epoch == epoch && log_id.position <= to) {
             self.account.show(side, "acked", &[replica, thing]);
         }
     }
@@ -203,7 +197,11 @@ impl Things<'_> {
         }
     }
 
-    pub(super) fn those(&self, is_meant: impl Fn(LogMark) -> bool) -> Vec<Thing> {
-        self.entries.iter().filter(|(mark, _)| is_meant(*mark)).map(|(_, thing)| *thing).collect()
+    pub(super) fn those(&self, is_meant: impl Fn(LogId) -> bool) -> Vec<Thing> {
+        self.entries
+            .iter()
+            .filter(|(log_id, _)| is_meant(*log_id))
+            .map(|(_, thing)| *thing)
+            .collect()
     }
 }

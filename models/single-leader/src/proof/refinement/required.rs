@@ -4,12 +4,12 @@
 
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    Epoch, LogMark, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet,
+    Epoch, LogId, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet,
 };
 use holdfast_prove::refinement::{Side, Thing};
 
 use super::registry::is_stopped;
-use super::things::mark_at;
+use super::things::id_at;
 use super::{Step, Theorem};
 use crate::check::predicates::{is_promised, replay};
 use crate::{Contact, Election, Leader, Message, Timer};
@@ -81,18 +81,17 @@ impl Step<'_, '_> {
         };
         if is_due && was.durable.members().contains(self.step.me) {
             let epoch = self.things.epoch(was.durable.epoch.next());
-            let last = self.things.entry(was.durable.log.last_mark());
+            let last = self.things.entry(was.durable.log.last_id());
             self.omit("stand", &[epoch, last]);
         }
     }
 
-    fn omit_vote(&mut self, candidate: ReplicaId, epoch: Epoch, last: LogMark) {
+    fn omit_vote(&mut self, candidate: ReplicaId, epoch: Epoch, last: LogId) {
         let votes = self.has_sent(|it| matches!(it, Message::Vote { granted: true, .. }));
         if !votes && !self.is_bound() && self.things.theorem != Theorem::InSyncSet {
             let things = &mut *self.things;
             let (candidate, epoch) = (things.replica(candidate), things.epoch(epoch));
-            let (theirs, own) =
-                (things.entry(last), things.entry(self.was.durable.log.last_mark()));
+            let (theirs, own) = (things.entry(last), things.entry(self.was.durable.log.last_id()));
             self.omit("vote", &[candidate, epoch, theirs, own]);
         }
     }
@@ -100,8 +99,8 @@ impl Step<'_, '_> {
     fn omit_victory(&mut self, voter: ReplicaId) {
         let Some(votes) = self.was.votes().filter(|_| self.is.leader().is_none()) else { return };
         let (was, things) = (self.was.durable, &mut *self.things);
-        let (epoch, last) = (things.epoch(was.epoch), things.entry(was.log.last_mark()));
-        let quorum = things.quorum(votes.with(voter), was, was.log.last_mark());
+        let (epoch, last) = (things.epoch(was.epoch), things.entry(was.log.last_id()));
+        let quorum = things.quorum(votes.with(voter), was, was.log.last_id());
         let action = match things.theorem {
             Theorem::Raft => "count",
             Theorem::ReplicatedLog | Theorem::JointConsensus => "win",
@@ -117,8 +116,8 @@ impl Step<'_, '_> {
         let Some(heard) = &self.heard else { return };
         let (first, last, is) = (heard.0[0], heard.0[heard.0.len() - 1], self.is.durable);
         let is_compacted = last.position < is.log.base().position;
-        let continues = is_whole || self.things.precedes(first, self.was.durable.log.last_mark());
-        let own = if is_compacted && last != LogMark::default() { is.log.base() } else { last };
+        let continues = is_whole || self.things.precedes(first, self.was.durable.log.last_id());
+        let own = if is_compacted && last != LogId::default() { is.log.base() } else { last };
         let things = &mut *self.things;
         let (epoch, entry, own) = (things.epoch(epoch), things.entry(last), things.entry(own));
         if continues && !is_compacted {
@@ -150,7 +149,7 @@ impl Step<'_, '_> {
     /// A leader appends a new update of data, unless its settings let it refuse.
     fn omit_append(&mut self) {
         let Some(Input::Request { from, request }) = self.step.input else { return };
-        let (was, is, last) = (self.was.durable, self.is.durable, self.was.durable.log.last_mark());
+        let (was, is, last) = (self.was.durable, self.is.durable, self.was.durable.log.last_id());
         let is_known =
             replay(was, last.position).answered(*from).is_some_and(|it| it.request >= request.id);
         let refusal = self.step.reply_to(*from, request.id).map(|reply| &reply.outcome);
@@ -164,9 +163,9 @@ impl Step<'_, '_> {
             }
         };
         let is_update = request.operation.is_update() && request.operation.concerns_data();
-        if is_update && !is_known && !is_excused && is.log.last_mark() == last {
+        if is_update && !is_known && !is_excused && is.log.last_id() == last {
             let things = &mut *self.things;
-            let new = things.entry(LogMark { epoch: is.epoch, position: last.position.next() });
+            let new = things.entry(LogId { epoch: is.epoch, position: last.position.next() });
             // The request is new, so it is no duplicate.
             things.account.show(Side::Before, "blank", &[new]);
             let (epoch, last) = (things.epoch(is.epoch), things.entry(last));
@@ -187,9 +186,9 @@ impl Step<'_, '_> {
         else {
             return;
         };
-        let last = is.log.last_mark();
+        let last = is.log.last_id();
         for position in (committed.position.0 + 1..=position.0).map(LogPosition) {
-            let Some(mark) = mark_at(is, position) else { continue };
+            let Some(log_id) = id_at(is, position) else { continue };
             let is_unheard =
                 self.step.protocol.awaits_own_disk() && from != me && was.synced < position;
             let holders = self.holders(position);
@@ -202,7 +201,7 @@ impl Step<'_, '_> {
             let holders = if is_unheard { holders.without(me) } else { holders };
             let things = &mut *self.things;
             let (epoch, quorum) = (things.epoch(is.epoch), things.quorum(holders, is, last));
-            let (entry, last) = (things.entry(mark), things.entry(last));
+            let (entry, last) = (things.entry(log_id), things.entry(last));
             self.omit("commit", &[epoch, entry, quorum, last]);
         }
     }

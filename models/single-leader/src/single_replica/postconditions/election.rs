@@ -2,7 +2,7 @@
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, LogId, ReplicaId, ReplicaSet};
 
 use super::{Postconditions, Verdict};
 use crate::check::predicates::{is_promised, leads};
@@ -33,7 +33,7 @@ impl Postconditions<'_> {
         demand(has_cause && self.may_start_election(), "wait for its turn to start an election")?;
         let request = Message::RequestVote {
             epoch: is.durable.epoch,
-            last: was.durable.log.last_mark(),
+            last: was.durable.log.last_id(),
             incarnation: is.durable.incarnation,
         };
         demand(self.sends(self.asked(), |it| *it == request), "ask every voter")?;
@@ -79,7 +79,7 @@ impl Postconditions<'_> {
             && (policy.election == Election::Majority || policy.can_decide(was, me));
         demand(!is_due || self.starts_election(), "start an election")?;
         let question =
-            Message::PreVote { epoch: was.durable.epoch, last: was.durable.log.last_mark() };
+            Message::PreVote { epoch: was.durable.epoch, last: was.durable.log.last_id() };
         let asks = self.sends(self.asked(), |it| *it == question)
             && matches!(is.contact, Contact::Missed(_));
         demand(is_due || !self.may_vote() || asks, "ask every voter for a pre-vote")?;
@@ -100,20 +100,20 @@ impl Postconditions<'_> {
     }
 
     /// Returns whether the request lets it stand.
-    fn takes_over(&self, epoch: Epoch, last: LogMark) -> Result<bool, String> {
+    fn takes_over(&self, epoch: Epoch, last: LogId) -> Result<bool, String> {
         let follows = self.was.role == Role::Follower || epoch > self.was.durable.epoch;
         let is_due = follows
             && self.could_lead()
             && self.may_vote()
-            && self.was.durable.log.last_mark() >= last;
+            && self.was.durable.log.last_id() >= last;
         demand(!is_due || self.starts_election(), "take over").map(|()| is_due)
     }
 
-    fn grants_pre_vote(&self, from: ReplicaId, epoch: Epoch, last: LogMark) -> Verdict {
+    fn grants_pre_vote(&self, from: ReplicaId, epoch: Epoch, last: LogId) -> Verdict {
         let was = self.was;
         let has_a_leader =
             epoch == was.durable.epoch && (leads(was) || was.contact == Contact::Heard);
-        let is_due = self.may_vote() && !has_a_leader && last >= was.durable.log.last_mark();
+        let is_due = self.may_vote() && !has_a_leader && last >= was.durable.log.last_id();
         let grants = self.step.sent_to(from).any(|it| *it == Message::PreVoted { epoch });
         demand(
             grants == is_due,

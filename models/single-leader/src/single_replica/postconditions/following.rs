@@ -1,7 +1,7 @@
 //! Checks what a follower must have done after each of its steps.
 
 use holdfast_cluster::demand;
-use holdfast_contract::vocabulary::{LogEntry, LogMark, LogPosition, ReplicaId};
+use holdfast_contract::vocabulary::{LogEntry, LogId, LogPosition, ReplicaId};
 
 use super::{Postconditions, Verdict};
 use crate::check::predicates::leads;
@@ -23,7 +23,7 @@ impl Postconditions<'_> {
             let own = (was.durable.incarnation, was.durable.log.last_position());
             let may_be_refilled = self.policy.rejoin == Rejoin::Trusted
                 && self.policy.controller().is_none()
-                && was.durable.log.last_mark().epoch < epoch;
+                && was.durable.log.last_id().epoch < epoch;
             let is_reused =
                 (was.doubt.is_some() || may_be_refilled) && own.0 == incarnation && position.0 > 0;
             let has_forgotten =
@@ -72,7 +72,7 @@ impl Postconditions<'_> {
     fn answers(
         &self,
         leader: ReplicaId,
-        previous: LogMark,
+        previous: LogId,
         entries: Vec<&LogEntry>,
         commit: LogPosition,
     ) -> Verdict {
@@ -131,7 +131,7 @@ impl Postconditions<'_> {
 
     /// A rejection has to bring the leader nearer to where the logs agree, and asks for no more
     /// than that.
-    fn rejects(&self, previous: LogMark, resume: Option<LogPosition>) -> Verdict {
+    fn rejects(&self, previous: LogId, resume: Option<LogPosition>) -> Verdict {
         let log = &self.is.durable.log;
         let is_useful = match resume {
             Some(resume) if resume == log.base().position => resume != previous.position,

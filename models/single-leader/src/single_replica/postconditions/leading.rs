@@ -105,7 +105,7 @@ impl Postconditions<'_> {
             Some(&Input::Timeout(Timer::HandOver(to))) => {
                 let request = Message::TakeOver {
                     epoch: self.is.durable.epoch,
-                    last: self.is.durable.log.last_mark(),
+                    last: self.is.durable.log.last_id(),
                 };
                 self.step.sent_to(to).any(|it| *it == request)
             }

@@ -10,9 +10,7 @@ use super::{Failover, Voting};
 use crate::machine::step_context::{Leading, StepContext};
 use crate::{Message, Registry, Role};
 use holdfast_contract::protocol::SyncPolicy;
-use holdfast_contract::vocabulary::{
-    Epoch, LogMark, LogPosition, Operation, ReplicaId, ReplicaSet,
-};
+use holdfast_contract::vocabulary::{Epoch, LogId, LogPosition, Operation, ReplicaId, ReplicaSet};
 
 /// The controller appoints the leader, and announces each epoch.
 pub(super) struct Appointment;
@@ -94,7 +92,7 @@ impl Voting for Appointment {
     fn on_suspect(&self, _: &mut StepContext<'_>) {}
 
     /// Part of rule 2.5.
-    fn on_request_vote(&self, _: &mut StepContext<'_>, _: ReplicaId, _: (Epoch, u64), _: LogMark) {
+    fn on_request_vote(&self, _: &mut StepContext<'_>, _: ReplicaId, _: (Epoch, u64), _: LogId) {
         // ignored: no replica is a candidate if leaders are appointed.
     }
 

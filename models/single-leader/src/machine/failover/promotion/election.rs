@@ -7,7 +7,7 @@ use crate::machine::failover::{Failover, Voting};
 use crate::machine::step_context::StepContext;
 use crate::{Candidate, Election, FIRST_EPOCH, FIRST_LEADER, Message, Role, Safeguard, Timer};
 use holdfast_contract::protocol::SyncPolicy;
-use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, LogId, ReplicaId, ReplicaSet};
 
 impl Voting for Promotion {
     /// Promotes this replica, or asks for votes, if it may become leader.
@@ -63,7 +63,7 @@ impl Voting for Promotion {
         step: &mut StepContext<'_>,
         from: ReplicaId,
         (epoch, incarnation): (Epoch, u64),
-        last: LogMark,
+        last: LogId,
     ) {
         let current = step.replica.durable.epoch;
         if epoch < current && step.policy.sends_refusals() {
@@ -127,7 +127,7 @@ fn start_election(step: &mut StepContext<'_>, electorate: ReplicaSet) {
     let granted = ReplicaSet::EMPTY.with(step.me);
     step.replica.role = Role::Candidate(Candidate { electorate, granted });
     let epoch = step.replica.durable.epoch;
-    let last = step.replica.durable.log.last_mark();
+    let last = step.replica.durable.log.last_id();
     let incarnation = step.replica.durable.incarnation;
     for voter in electorate.without(step.me).iter() {
         step.send(voter, Message::RequestVote { epoch, last, incarnation });
@@ -159,7 +159,7 @@ fn win(step: &mut StepContext<'_>) {
 }
 
 /// Votes for `candidate` if the election rules allow that, and returns whether it did.
-fn grant_vote(step: &mut StepContext<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+fn grant_vote(step: &mut StepContext<'_>, candidate: ReplicaId, last: LogId) -> bool {
     let accepts = abstains(step) || abstains_in_recovery(step) || is_up_to_date(step, last);
     if step.policy.election == Election::BestReachable {
         // With this setting, a vote only compares logs, and commits the voter to nothing.
@@ -178,11 +178,11 @@ fn grant_vote(step: &mut StepContext<'_>, candidate: ReplicaId, last: LogMark) -
 
 /// Whether `candidate` appears to have been removed (rule 2.9). With `election best-reachable`, a
 /// candidate wins unless it is refused, so ignoring it would help it to win.
-fn has_left(step: &StepContext<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+fn has_left(step: &StepContext<'_>, candidate: ReplicaId, last: LogId) -> bool {
     step.policy.has(Safeguard::HeardLeaderKept)
         && step.policy.election != Election::BestReachable
         && !peers(step).contains(candidate)
-        && last < step.replica.durable.log.last_mark()
+        && last < step.replica.durable.log.last_id()
 }
 
 /// Whether this replica takes every log as up to date.
@@ -213,7 +213,7 @@ fn abstains_in_recovery(step: &StepContext<'_>) -> bool {
 ///   in `members` starts no election (rule 5.4) if there is only one member, and that member
 ///   owns the epoch of the last log entry. Its removal is then committed.
 pub(super) fn follows_the_only_member(step: &StepContext<'_>) -> bool {
-    let author = owner(step.replica.durable.log.last_mark().epoch);
+    let author = owner(step.replica.durable.log.last_id().epoch);
     step.policy.commits_by_majority() && step.replica.members == ReplicaSet::EMPTY.with(author)
 }
 

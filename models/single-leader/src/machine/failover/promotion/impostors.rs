@@ -4,7 +4,7 @@ use super::Promotion;
 use crate::machine::failover::Voting;
 use crate::machine::step_context::StepContext;
 use crate::{Election, Message, Role};
-use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, LogEntry, LogId, LogPosition, ReplicaId, ReplicaSet};
 
 /// Whether `leader`, which has sent `message` as a leader, is no member.
 ///
@@ -31,8 +31,8 @@ pub(super) fn is_impostor(step: &StepContext<'_>, leader: ReplicaId, message: &M
     let keeps_commits = step.policy.waits_for_all()
         || step.policy.election == Election::Fenced && !step.policy.commits_alone();
     let last_change = step.replica.last_change();
-    let mut marks = message.marks().into_iter().take_while(|it| it.position <= last_change);
-    let conflicts = marks.any(|it| log.agrees_with(it) == Some(false));
+    let mut log_ids = message.log_ids().into_iter().take_while(|it| it.position <= last_change);
+    let conflicts = log_ids.any(|it| log.agrees_with(it) == Some(false));
     keeps_commits && is_behind && conflicts
 }
 
@@ -69,11 +69,11 @@ pub(super) fn on_impostor(step: &mut StepContext<'_>, impostor: ReplicaId, epoch
 
 impl Message {
     /// The log ids that this message shows its sender to have, in order.
-    fn marks(&self) -> Vec<LogMark> {
-        let after = |previous: LogMark, entries: &mut dyn Iterator<Item = &LogEntry>| {
+    fn log_ids(&self) -> Vec<LogId> {
+        let after = |previous: LogId, entries: &mut dyn Iterator<Item = &LogEntry>| {
             let epochs = std::iter::once(previous.epoch).chain(entries.map(|it| it.epoch));
             let positions = (previous.position.0..=u64::MAX).map(LogPosition);
-            epochs.zip(positions).map(|(epoch, position)| LogMark { epoch, position }).collect()
+            epochs.zip(positions).map(|(epoch, position)| LogId { epoch, position }).collect()
         };
         if let Self::Append { previous, entries, .. } = self {
             after(*previous, &mut entries.iter())

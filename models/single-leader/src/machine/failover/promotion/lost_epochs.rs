@@ -27,7 +27,7 @@ pub(super) fn is_from_a_lost_disk(
     };
     let (replica, owner) = (&*step.replica, ClientId::of(leader));
     // The log can be long, and needs no search once it ends with this leader's entries.
-    if replica.durable.log.last_mark().epoch == epoch {
+    if replica.durable.log.last_id().epoch == epoch {
         return false;
     }
     let nonce = |command: &Command| match *command {

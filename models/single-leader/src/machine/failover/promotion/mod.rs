@@ -142,5 +142,5 @@ fn has_led(step: &StepContext<'_>) -> bool {
     let is_first = (*epoch, step.me) == (FIRST_EPOCH, FIRST_LEADER);
     *vote == Some(step.me)
         && owner(*epoch) == step.me
-        && (is_first || log.last_mark().epoch == *epoch)
+        && (is_first || log.last_id().epoch == *epoch)
 }

@@ -6,7 +6,7 @@ use crate::machine::failover::Voting;
 use crate::machine::step_context::StepContext;
 use crate::{Candidate, Election, Message, Role, Safeguard, Timer};
 use holdfast_contract::protocol::SyncPolicy;
-use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, LogId, ReplicaId, ReplicaSet};
 
 impl Voting for Raft {
     /// Starts an election, if this replica may.
@@ -57,7 +57,7 @@ impl Voting for Raft {
         step: &mut StepContext<'_>,
         from: ReplicaId,
         (epoch, incarnation): (Epoch, u64),
-        last: LogMark,
+        last: LogId,
     ) {
         if has_left(step, from, last) || !step.may_vote() || !step.observe_epoch(epoch) {
             // ignored: the candidate was removed, this replica may not vote at present, or the
@@ -118,7 +118,7 @@ pub(super) fn start_election(step: &mut StepContext<'_>) {
     step.vote_for_itself(epoch);
     let (electorate, granted) = (step.voters(), ReplicaSet::EMPTY.with(step.me));
     step.replica.role = Role::Candidate(Candidate { electorate, granted });
-    let last = step.replica.durable.log.last_mark();
+    let last = step.replica.durable.log.last_id();
     let incarnation = step.replica.durable.incarnation;
     for voter in electorate.union(leaving(step)).without(step.me).iter() {
         step.send(voter, Message::RequestVote { epoch, last, incarnation });
@@ -138,8 +138,8 @@ fn count_votes(step: &mut StepContext<'_>) {
 /// Whether a log that ends at `last` (an epoch and a position) is at least as up to date as
 /// this replica's log. The later last epoch wins, and if the epochs are equal, the longer log
 /// wins (Raft, §5.4.1).
-pub(crate) fn is_up_to_date(step: &StepContext<'_>, last: LogMark) -> bool {
-    let own = step.replica.durable.log.last_mark();
+pub(crate) fn is_up_to_date(step: &StepContext<'_>, last: LogId) -> bool {
+    let own = step.replica.durable.log.last_id();
     if !step.policy.has(Safeguard::BehindLogsRefused) {
         true
     } else if step.policy.has(Safeguard::EpochsComparedFirst) {
@@ -163,11 +163,11 @@ pub(crate) fn is_up_to_date(step: &StepContext<'_>, last: LogMark) -> bool {
 /// # Other settings
 /// - `witnesses`: a witness does not know who the members are, so it applies rule 2.9 to every
 ///   candidate.
-fn has_left(step: &StepContext<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+fn has_left(step: &StepContext<'_>, candidate: ReplicaId, last: LogId) -> bool {
     let stands = matches!(step.replica.role, Role::Candidate(_));
     step.policy.has(Safeguard::HeardLeaderKept)
         && (step.keeps_no_data() || !step.others().union(step.learners()).contains(candidate))
-        && last < step.replica.durable.log.last_mark()
+        && last < step.replica.durable.log.last_id()
         && !(stands && leaving(step).contains(candidate))
 }
 

@@ -10,7 +10,7 @@
 use super::election::{is_up_to_date, leaving, start_election};
 use crate::machine::step_context::{Leading, StepContext};
 use crate::{Contact, Election, Message, Role, Safeguard, Timer};
-use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, LogId, ReplicaId, ReplicaSet};
 
 impl StepContext<'_> {
     /// Records that this replica has heard from the leader of its epoch, so that it refuses
@@ -28,7 +28,7 @@ impl StepContext<'_> {
         self.replica.role = Role::Follower;
         self.replica.contact = Contact::Missed(ReplicaSet::EMPTY.with(self.me));
         let epoch = self.replica.durable.epoch;
-        let last = self.replica.durable.log.last_mark();
+        let last = self.replica.durable.log.last_id();
         for member in self.others().union(leaving(self)).without(self.me).iter() {
             self.send(member, Message::PreVote { epoch, last });
         }
@@ -48,7 +48,7 @@ impl StepContext<'_> {
     /// # Core rule 2.2: On message `PreVote`
     /// 1. Answer `PreVoted` if this replica is not a leader, `contact ≠ Heard`, and the sender's
     ///    log is up to date. Otherwise send nothing.
-    pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
+    pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogId) {
         if !self.may_vote() || !self.observe_epoch(epoch) {
             // ignored: the pre-vote request gets no answer if this replica may not vote at present,
             // or if the sender's epoch is over.

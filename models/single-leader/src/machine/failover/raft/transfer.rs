@@ -10,7 +10,7 @@
 use super::election::start_election;
 use crate::machine::step_context::{Leading, StepContext};
 use crate::{Message, Role, Safeguard, Timer};
-use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId};
+use holdfast_contract::vocabulary::{Epoch, LogId, ReplicaId};
 
 impl<L> StepContext<'_, L> {
     /// Arms the `HandOver` timer for `follower`, so that the leader can transfer leadership to that
@@ -43,7 +43,7 @@ impl Leading<'_> {
             return;
         }
         let epoch = self.replica.durable.epoch;
-        let last = self.replica.durable.log.last_mark();
+        let last = self.replica.durable.log.last_id();
         self.send(successor, Message::TakeOver { epoch, last });
         if self.policy.has(Safeguard::HandOverEndsLeadership) {
             self.step_down(Some(successor));
@@ -60,13 +60,13 @@ impl StepContext<'_> {
     /// 1. *Start an election* without a pre-vote, if this replica is a follower and its last log id
     ///    is at least `m.last`. Do not start one if this replica is an outsider, or is recovering
     ///    (rule 6.1).
-    pub(crate) fn on_take_over(&mut self, epoch: Epoch, last: LogMark) {
+    pub(crate) fn on_take_over(&mut self, epoch: Epoch, last: LogId) {
         if !self.observe_epoch(epoch) {
             return;
         }
         let may_lead = !self.is_outsider() && !self.keeps_no_data();
         let follows = matches!(self.replica.role, Role::Follower) && may_lead;
-        if follows && self.may_vote() && self.replica.durable.log.last_mark() >= last {
+        if follows && self.may_vote() && self.replica.durable.log.last_id() >= last {
             start_election(self);
         }
     }
