@@ -232,8 +232,8 @@ fn every_mentioned_scenario_and_property_exists() {
         }
         known.extend(family.theorems.iter().map(|theorem| theorem.name.to_owned()));
         known.extend(family.properties.iter().map(|property| property.name.to_owned()));
-        let alone = family.alone();
-        let claims = alone.iter().flat_map(|world| &world.claims);
+        let single_replica = family.single_replica_cases();
+        let claims = single_replica.iter().flat_map(|world| &world.claims);
         known.extend(claims.map(|(property, _)| property.name.to_owned()));
         let Some(generated) = family.generated() else { continue };
         known.extend(generated.features().into_iter().map(str::to_owned));

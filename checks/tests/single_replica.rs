@@ -41,7 +41,7 @@ fn a_replica_alone_is_explored_as_stateright_explores_it() {
 fn each_protocol_of_nodes_has_every_size_and_every_setting() {
     for family in families() {
         let Some(generated) = family.generated() else { continue };
-        let names: Vec<_> = family.alone().iter().map(|it| it.name).collect();
+        let names: Vec<_> = family.single_replica_cases().iter().map(|it| it.name).collect();
         assert_eq!(BTreeSet::from_iter(&names).len(), names.len(), "{names:?}");
         let sizes = (2..=7).map(|size| format!("-among-{size}"));
         let settings = generated
@@ -59,7 +59,10 @@ fn each_protocol_of_nodes_has_every_size_and_every_setting() {
 
 #[test]
 fn a_run_reports_its_replicas_alone() {
-    let worlds = family(&families(), "home-region").expect("it is built").alone().len();
+    let scenarios = find_protocol(&protocols(), "home-region")
+        .expect("it is built")
+        .single_replica_cases()
+        .len();
     let ran = check(&["run", "home-region:alone", "--format", "json"]);
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
     let report: Value = serde_json::from_str(&ran.out).expect("it is JSON");

@@ -226,7 +226,7 @@ fn try_faults(
             .map(|number| report::identity(&sources.faults[number]))
             .collect(),
     };
-    for (fault, listed) in &faults.alone {
+    for (fault, listed) in &faults.unswitched {
         eprintln!("{}: needs a separate build", fault.id);
         if let Some(why) = copy::build_with(root, listed, scope, sources)? {
             results.unusable.push((fault, why));
@@ -292,7 +292,7 @@ fn print_needless(
     sources: &Sources,
     is_detected: impl Fn(&Fault) -> bool,
 ) -> u8 {
-    let all = sources.faults.values().chain(sources.alone.iter().map(|(fault, _)| fault));
+    let all = sources.faults.values().chain(sources.unswitched.iter().map(|(fault, _)| fault));
     let undetected = all.filter(|it| harmless.why(it).is_some() && !is_detected(it));
     let needless = harmless
         .needless(scope, &undetected.map(|it| (protocol(&it.file), it.description())).collect());

@@ -53,13 +53,13 @@ pub(crate) struct Selected<'a> {
     /// The mutants that have a switch, each with its number.
     pub(crate) switched: Vec<(u32, &'a Fault)>,
     /// The mutants that need a build of their own.
-    pub(crate) alone: Vec<&'a (Fault, Written)>,
+    pub(crate) unswitched: Vec<&'a (Fault, Written)>,
 }
 
 impl<'a> Selected<'a> {
     pub(crate) fn all(&self) -> impl Iterator<Item = &'a Fault> {
-        let alone = self.alone.iter().map(|(fault, _)| fault);
-        self.switched.iter().map(|(_, fault)| *fault).chain(alone)
+        let unswitched = self.unswitched.iter().map(|(fault, _)| fault);
+        self.switched.iter().map(|(_, fault)| *fault).chain(unswitched)
     }
 }
 
@@ -102,7 +102,7 @@ impl Selection {
         let switched = sources.faults.iter().filter(|(_, fault)| is_wanted(fault));
         let selected = Selected {
             switched: switched.map(|(number, fault)| (*number, fault)).collect(),
-            alone: sources.alone.iter().filter(|(fault, _)| is_wanted(fault)).collect(),
+            unswitched: sources.unswitched.iter().filter(|(fault, _)| is_wanted(fault)).collect(),
         };
         let is_known = |name: &String| selected.all().any(|fault| fault.is(name));
         match self.faults.iter().find(|name| !is_known(name)) {

@@ -11,9 +11,9 @@ use holdfast_check::catalog::variant::Variant;
 use holdfast_check::mutation::written::about;
 use holdfast_cluster::designs::DESIGNS;
 use holdfast_mutants::Fault;
-use holdfast_scenarios::alone::ALONE;
 use holdfast_scenarios::generated::random::Backlog;
 use holdfast_scenarios::generated::{SEED, SEPARATOR};
+use holdfast_scenarios::single_replica::SINGLE_REPLICA;
 use holdfast_scenarios::workloads::Depth;
 
 use crate::process::{Worker, in_parallel, new_worker};
@@ -90,7 +90,7 @@ impl Stages {
     pub(crate) fn of(families: &[Family], usual: Vec<String>) -> Result<Self, String> {
         let stage = |name: &str| match name {
             _ if name.contains(SEED) => Stage::RandomRuns,
-            _ if name.contains(ALONE) => Stage::SingleReplica,
+            _ if name.contains(SINGLE_REPLICA) => Stage::SingleReplica,
             _ if name.contains(SEPARATOR) => Stage::Generated,
             _ => Stage::Handwritten,
         };

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use holdfast_scenarios::alone::ALONE;
 use holdfast_scenarios::generated::{SEED, SEPARATOR};
+use holdfast_scenarios::single_replica::SINGLE_REPLICA;
 
 use crate::process::{Worker, in_parallel, new_worker, warn_of_lost_trial};
 use crate::reached::{Cost, Reached};
@@ -175,8 +175,8 @@ impl Trials<'_> {
         };
         let (runs, searches): (Scenarios<'_>, Scenarios<'_>) =
             reaching.into_iter().partition(|(name, _)| name.contains(SEED));
-        let (alone, whole): (Scenarios<'_>, _) =
-            searches.into_iter().partition(|(name, _)| name.contains(ALONE));
+        let (single_replica, whole): (Scenarios<'_>, _) =
+            searches.into_iter().partition(|(name, _)| name.contains(SINGLE_REPLICA));
         let (worlds, mut scenarios): (Scenarios<'_>, _) =
             whole.into_iter().partition(|(name, _)| name.contains(SEPARATOR));
         let mut stage = |fate: Fate, scenarios: &[(&str, Cost)]| match effort(&fate) {
@@ -186,7 +186,7 @@ impl Trials<'_> {
             }
             None => Ok(fate),
         };
-        fate = stage(fate, &alone)?;
+        fate = stage(fate, &single_replica)?;
         let steps = effort(&fate).unwrap_or_default().min(self.effort.steps);
         let (cheapest, rest) = split_by_cost(&mut scenarios, steps);
         fate = stage(fate, cheapest)?;
@@ -234,8 +234,9 @@ pub(crate) fn try_unswitched(
     effort: Effort,
 ) -> Result<Fate, String> {
     let mut scenarios: Vec<_> = wanted.iter().map(|name| (&**name, reached.cost(name))).collect();
-    scenarios
-        .sort_by_key(|(name, cost)| (!name.contains(ALONE), name.contains(SEPARATOR), cost.steps));
+    scenarios.sort_by_key(|(name, cost)| {
+        (!name.contains(SINGLE_REPLICA), name.contains(SEPARATOR), cost.steps)
+    });
     let effort = Effort { steps: usize::MAX, ..effort };
     try_one(&mut new_worker(program), (NO_SWITCH, &fault.id), &scenarios, effort)
 }

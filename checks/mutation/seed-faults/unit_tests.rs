@@ -70,8 +70,8 @@ impl Findings {
 
     /// Drops the findings in `scope` whose mutants no longer exist in `sources`.
     pub(crate) fn prune(&mut self, scope: &Scope, sources: &Sources) {
-        let alone = sources.alone.iter().map(|(fault, _)| fault);
-        let existing: BTreeSet<_> = sources.faults.values().chain(alone).map(key).collect();
+        let unswitched = sources.unswitched.iter().map(|(fault, _)| fault);
+        let existing: BTreeSet<_> = sources.faults.values().chain(unswitched).map(key).collect();
         self.0.retain(|key, _| !scope.has(&key.0) || existing.contains(key));
     }
 

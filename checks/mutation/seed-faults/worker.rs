@@ -11,10 +11,10 @@ use holdfast_check::mutation::worker::serve;
 use holdfast_check::verdict::{Finding, Judged, Judgement, Kind, Status, words};
 use holdfast_cluster::Verdict;
 use holdfast_cluster::diagnosis::Concern;
-use holdfast_scenarios::alone::ALONE;
 use holdfast_scenarios::catalog::runs::RandomRuns;
 use holdfast_scenarios::generated::Generated;
 use holdfast_scenarios::generated::random::{Backlog, Options};
+use holdfast_scenarios::single_replica::SINGLE_REPLICA;
 use serde::{Deserialize, Serialize};
 
 use crate::reached::Cost;
@@ -167,7 +167,7 @@ fn answer(entry: &AnyScenario, supervisor: &Supervisor, asked: &Asked) -> Result
     // As in `check`: a failed postcondition ends the search of a single replica, and may hide a
     // step outside the proof.
     let may_hide_harm = matches!(&found, Answer::Detected(it) if it.by == DetectedBy::Behaviour)
-        && entry.name.contains(ALONE);
+        && entry.name.contains(SINGLE_REPLICA);
     let relaxed = may_hide_harm.then(|| entry.relaxed()).flatten();
     Ok(match relaxed.map(|it| answer(&it, supervisor, asked)).transpose()? {
         Some(Answer::Detected(harm)) if harm.by <= DetectedBy::Panic => Answer::Detected(harm),

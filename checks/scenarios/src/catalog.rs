@@ -11,13 +11,13 @@ use holdfast_cluster::interned;
 use holdfast_contract::settings::Design;
 use holdfast_text::unknown;
 
-use crate::alone::{self, ALONE, Wanted};
 pub use crate::configuration::{Choice, Configuration};
 use crate::error::Failure;
 use crate::generated::{Generated, SEPARATOR};
 pub use crate::scenario::AnyScenario;
 use crate::scenario::RELAXED;
 pub use crate::setting::{Setting, differences, read};
+use crate::single_replica::{self, SINGLE_REPLICA, Wanted};
 use crate::verdict::Statement;
 use runs::RandomRuns;
 use variant::Variant;
@@ -106,14 +106,14 @@ impl Family {
 
     /// The scenarios of the single-replica check that are explored exhaustively.
     #[must_use]
-    pub fn alone(&self) -> Vec<AnyScenario> {
-        alone::scenarios(self.definition, Wanted::Exhaustive)
+    pub fn single_replica_cases(&self) -> Vec<AnyScenario> {
+        single_replica::scenarios(self.definition, Wanted::Exhaustive)
     }
 
     /// The single-replica scenarios that are too large to exhaust, and get random runs.
     #[must_use]
-    pub fn alone_at_random(&self) -> Vec<AnyScenario> {
-        alone::scenarios(self.definition, Wanted::Random)
+    pub fn random_single_replica_cases(&self) -> Vec<AnyScenario> {
+        single_replica::scenarios(self.definition, Wanted::Random)
     }
 
     /// The settings that can be chosen.
@@ -197,13 +197,13 @@ fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a AnyScenar
     }
     let (of, features) = name.split_once(SEPARATOR)?;
     let family = family(families, of).ok()?;
-    let world = if name[of.len()..].starts_with(ALONE) {
-        let world = alone::scenarios(
+    let world = if name[of.len()..].starts_with(SINGLE_REPLICA) {
+        let world = single_replica::scenarios(
             family.definition,
             Wanted::Named(&format!("{}{SEPARATOR}{features}", family.name)),
         )
         .pop();
-        let names = || family.alone().into_iter().map(|world| world.name);
+        let names = || family.single_replica_cases().into_iter().map(|world| world.name);
         world.ok_or_else(|| Failure::Usage(unknown("world", name, names())))
     } else {
         family.generated()?.world(features)

@@ -12,7 +12,7 @@
 //! Each becomes an [`AnyScenario`](catalog::AnyScenario). [`verdict`] compares the result of its
 //! search with its claims.
 
-pub mod alone;
+pub mod single_replica;
 pub mod ask;
 pub mod catalog;
 pub mod configuration;

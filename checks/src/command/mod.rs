@@ -38,8 +38,8 @@ use std::sync::OnceLock;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use holdfast_scenarios::alone::ALONE;
 use holdfast_scenarios::generated::GENERATED;
+use holdfast_scenarios::single_replica::SINGLE_REPLICA;
 
 use crate::catalog::{entries, families, is_own, program};
 use crate::error::Failure;
@@ -283,7 +283,7 @@ fn with_run(mut words: Vec<OsString>, command: &clap::Command) -> Vec<OsString> 
             let mut commands = command.get_subcommands().map(clap::Command::get_name);
             let is_misspelt = commands.any(|name| strsim::damerau_levenshtein(name, first) == 1);
             first == GENERATED
-                || first.ends_with(ALONE)
+                || first.ends_with(SINGLE_REPLICA)
                 || entries(&families).any(|it| it.name == first)
                 || !is_misspelt && !first.starts_with('-') && search(&families, Some(first)).is_ok()
         }

@@ -41,8 +41,8 @@ impl Work {
 /// The names of the quick scenarios of `family`: handwritten, single-replica and generated ones.
 #[must_use]
 pub fn quick_scenarios(family: &Family) -> Vec<String> {
-    let alone = family.alone();
-    let quick = family.entries().chain(&alone).filter(|entry| entry.tier == Tier::Quick);
+    let single_replica = family.single_replica_cases();
+    let quick = family.entries().chain(&single_replica).filter(|entry| entry.tier == Tier::Quick);
     let mut names = Vec::from_iter(quick.map(|entry| entry.name.to_owned()));
     if let Some(generated) = family.generated() {
         names.extend(generated.plan(Tier::Quick).worlds().map(|world| world.name.to_owned()));

@@ -87,7 +87,7 @@ pub fn definition<P: Own>() -> &'static AnyDefinition {
             settings: table(configuration::flag),
             source,
             properties: P::properties(),
-            alone: |_| P::alone(),
+            single_replica: |_| P::alone(),
             omissions: Omissions { never_delivered: P::NEVER_DELIVERED, ..Omissions::default() },
             theorems: P::THEOREMS,
             shown: P::SHOWN,

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use crate::progress::announce;
 use holdfast_cluster::Tier;
-use holdfast_scenarios::alone::ALONE;
 use holdfast_scenarios::catalog::runs::RandomRuns;
 use holdfast_scenarios::generated::GENERATED;
+use holdfast_scenarios::single_replica::SINGLE_REPLICA;
 
 use super::deliveries::Deliveries;
 use super::exploring::Exploring;
@@ -85,7 +85,10 @@ impl<'a> Plan<'a> {
             reaching: BTreeSet::new(),
             deliveries: Deliveries::default(),
         };
-        match (plan.options.accept, plan.options.filter.and_then(|it| it.strip_suffix(ALONE))) {
+        match (
+            plan.options.accept,
+            plan.options.filter.and_then(|it| it.strip_suffix(SINGLE_REPLICA)),
+        ) {
             (Some(names @ [_, ..]), _) => plan.select_named(names)?,
             (_, Some(family)) => plan.select_single_replica(family)?,
             (_, None) if plan.seed().is_some() => {}
@@ -117,12 +120,14 @@ impl<'a> Plan<'a> {
         if self
             .isolating
             .iter()
-            .flat_map(|it| it.alone())
+            .flat_map(|it| it.single_replica_cases())
             .any(|it| self.options.tiers.include(it.tier))
         {
             return Ok(());
         }
-        Err(Failure::Usage(format!("\"{name}{ALONE}\" has no single-replica check in this tier")))
+        Err(Failure::Usage(format!(
+            "\"{name}{SINGLE_REPLICA}\" has no single-replica check in this tier"
+        )))
     }
 
     fn select_by_filter(&mut self) -> Result<(), Failure> {

@@ -27,7 +27,7 @@ pub static DEFINITION: LazyLock<AnyDefinition> = LazyLock::new(|| {
         deployment: Some(Deployment::of()),
         properties: [INVARIANTS, ABOUT_ACKNOWLEDGED, ABOUT_READS, ABOUT_HANDLERS, ABOUT_THE_END]
             .concat(),
-        alone: crate::single_replica::cases,
+        single_replica: crate::single_replica::cases,
         repertoire: Some(repertoire()),
         supports: Leaderless::supports,
         omissions: OMISSIONS,

@@ -212,7 +212,7 @@ impl Parts {
 
     /// A state with one replica and the messages to it. Each kind of fault in the environment is
     /// left once.
-    pub(crate) fn alone(&self, me: usize, place: u32, inbox: Network) -> State {
+    pub(crate) fn isolated(&self, me: usize, place: u32, inbox: Network) -> State {
         let mut state = self.blank.clone();
         state.places[me].clone_from(self.places.get(place));
         state.network = inbox;
@@ -221,7 +221,7 @@ impl Parts {
 
     /// A state that contains only `node`, as replica `me`.
     pub(crate) fn node_alone(&self, me: usize, node: &Node) -> State {
-        self.alone(me, node.place, self.inboxes.get(node.inbox).clone())
+        self.isolated(me, node.place, self.inboxes.get(node.inbox).clone())
     }
 
     /// Interns the only node in `state`.

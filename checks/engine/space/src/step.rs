@@ -145,7 +145,7 @@ impl Parts {
         if let Some(envelope) = envelope(action) {
             inbox.send(self.cluster.environment.network, vec![envelope.clone()]);
         }
-        let before = self.alone(me, node.place, inbox);
+        let before = self.isolated(me, node.place, inbox);
         let mut after = self.cluster.next_state(&before, action)?;
         let price = price_of(&self.cluster, action);
         assert_eq!(before.budget.less(price), after.budget, "{action:?} takes what it costs");
@@ -196,7 +196,7 @@ impl Parts {
         }
         let settled = self.settled.get_or([place, inbox, 0], || {
             let left = self.inboxes.get(inbox).clone();
-            let mut state = self.alone(me, place, left);
+            let mut state = self.isolated(me, place, left);
             let broken = self.settle_alone(&mut state, place);
             [self.inboxes.intern(state.network), broken]
         });
@@ -207,7 +207,7 @@ impl Parts {
     /// Whether a message stays in flight depends on its receiver, and not on other messages.
     pub(crate) fn with_parcel(&self, me: usize, node: &Node, parcel: u32) -> (u32, u32) {
         let [kept, broken] = self.kept.get_or([node.place, parcel, 0], || {
-            let mut state = self.alone(me, node.place, Network::empty());
+            let mut state = self.isolated(me, node.place, Network::empty());
             self.cluster.send(&mut state, self.parcels.get(parcel).iter().cloned());
             let broken = self.settle_alone(&mut state, node.place);
             let is_unchanged = state.places[me] == **self.places.get(node.place);

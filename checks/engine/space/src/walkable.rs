@@ -85,7 +85,7 @@ impl Terrain for Parts {
         let (node, action) = (self.tables.node(me, id), self.action(action));
         let mut inbox = Network::empty();
         inbox.send(self.cluster.environment.network, Vec::from_iter(envelope(action).cloned()));
-        let after = next_state(&self.cluster, &self.alone(me, node.place, inbox), action)?;
+        let after = next_state(&self.cluster, &self.isolated(me, node.place, inbox), action)?;
         let place = self.places.intern(after.places[me].clone().into());
         Some(Reacted {
             part: self.node(me, place, node.inbox),

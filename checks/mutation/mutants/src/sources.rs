@@ -46,7 +46,7 @@ pub struct Sources {
     /// The mutants, by the number of their switch.
     pub faults: BTreeMap<u32, Fault>,
     /// Handwritten mutants that cannot become a switch, and need a build of their own.
-    pub alone: Vec<(Fault, Written)>,
+    pub unswitched: Vec<(Fault, Written)>,
 }
 
 impl Refused {
@@ -89,7 +89,7 @@ impl Seeding {
         let written = self.written.iter().map(|fault| &fault.file);
         let files: BTreeSet<_> = self.handlers.iter().chain(written).collect();
         let mut sources =
-            Sources { files: BTreeMap::new(), faults: BTreeMap::new(), alone: Vec::new() };
+            Sources { files: BTreeMap::new(), faults: BTreeMap::new(), unswitched: Vec::new() };
         for (at, file) in (0..).zip(files) {
             let path = self.root.join(file);
             let text = fs::read_to_string(&path);
@@ -145,7 +145,7 @@ impl Sources {
                     edits.extend(more);
                     next += 1;
                 }
-                Ok(_) | Err(_) => self.alone.push((fault, listed.clone())),
+                Ok(_) | Err(_) => self.unswitched.push((fault, listed.clone())),
             }
         }
         if next - first > BLOCK {

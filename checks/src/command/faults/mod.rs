@@ -99,7 +99,7 @@ impl Faults {
         for (switch, fault) in sources.faults.iter().filter(|(_, fault)| is_wanted(fault)) {
             trials.try_one(fault, Ok(Mutant::switched(&program, *switch)), out)?;
         }
-        for (fault, written) in sources.alone.iter().filter(|(fault, _)| is_wanted(fault)) {
+        for (fault, written) in sources.unswitched.iter().filter(|(fault, _)| is_wanted(fault)) {
             trials.try_one(fault, package.with(written).map_err(Failure::Usage)?, out)?;
         }
         trials.finish(out)

@@ -101,7 +101,7 @@ fn explore(
     partition: Option<Partition>,
     Exploring { limits, deliveries, .. }: &Exploring<'_>,
 ) -> Option<SingleReplicaResult> {
-    let mut worlds = family.alone();
+    let mut worlds = family.single_replica_cases();
     worlds.retain(|it| tiers.include(it.tier) && partition.is_none_or(|part| part.has(it.name)));
     let resources = limits.resources(worlds.iter().map(|world| world.tier), false);
     let (supervisor, last) = (Supervisor::new(resources.memory), AtomicUsize::new(usize::MAX));
@@ -152,7 +152,7 @@ fn explore(
             .filter(|(tier, _)| tiers.include(*tier))
             .map(|(_, steps)| *steps)
             .max();
-        let mut large = family.alone_at_random();
+        let mut large = family.random_single_replica_cases();
         large.retain(|it| partition.is_none_or(|part| part.has(it.name)));
         try_at_random(
             &large,

@@ -137,8 +137,10 @@ pub(crate) fn untied(family: &Family, theorems: &[&Theorem]) -> Vec<&'static str
         asked.filter(|it| !Refinement::exists_of(it)).map(|it| it.name)
     };
     let mut tried = BTreeSet::new();
-    let entries =
-        family.entries().cloned().chain(std::iter::once_with(|| family.alone()).flatten());
+    let entries = family
+        .entries()
+        .cloned()
+        .chain(std::iter::once_with(|| family.single_replica_cases()).flatten());
     for entry in entries.take_while(|_| untied().next().is_some()) {
         if entry.properties.iter().any(|it| it.is_refinement())
             && tried.insert(format!("{:?}", entry.protocol))

@@ -43,7 +43,7 @@ pub struct AnyDefinition {
     pub checklist: closure!((&Erased, Data) -> Checklist<Erased>),
     pub has_tokens: bool,
     pub sections: Vec<Section<Erased>>,
-    pub alone: closure!((Named<Erased>) -> Vec<Alone<Erased>>),
+    pub single_replica: closure!((Named<Erased>) -> Vec<Alone<Erased>>),
     pub repertoire: Option<Repertoire>,
     pub failover: closure!((&Erased, Roles) -> Failover),
     pub supports: closure!((&Erased, &Request) -> bool),
@@ -102,7 +102,8 @@ impl<P: Narrate> Definition<P> {
     /// because that compiles the protocol's steps and properties.
     #[must_use]
     pub fn erased(self) -> AnyDefinition {
-        let Self { source, applies, checklist, alone, failover, supports, proof, .. } = self;
+        let Self { source, applies, checklist, single_replica, failover, supports, proof, .. } =
+            self;
         let (reads_by_token, own) = (self.reads_by_token, self.own.as_ref());
         let deployed = self.deployment.iter().flat_map(|it| &it.designs);
         let designs = deployed.chain(own.into_iter().flat_map(|it| it.designs.rows));
@@ -128,9 +129,9 @@ impl<P: Narrate> Definition<P> {
             checklist: Box::new(move |of, data| checklist(of.typed(), data).erased()),
             has_tokens: self.has_tokens,
             sections: self.sections.iter().map(section).collect(),
-            alone: Box::new(move |each| {
+            single_replica: Box::new(move |each| {
                 let typed = each.into_iter().map(|(name, of)| (name, of.typed::<P>().clone()));
-                alone(typed.collect()).into_iter().map(Alone::erased).collect()
+                single_replica(typed.collect()).into_iter().map(Alone::erased).collect()
             }),
             repertoire: self.repertoire,
             failover: Box::new(move |of, roles| failover(of.typed(), roles)),

@@ -57,7 +57,7 @@ pub struct Definition<P: Protocol> {
     pub sections: &'static [Section<P>],
     /// The single-replica scenarios, those most likely to find a bug first. The argument has a
     /// configuration for each value of each setting.
-    pub alone: fn(Named<P>) -> Vec<Alone<P>>,
+    pub single_replica: fn(Named<P>) -> Vec<Alone<P>>,
     /// The events and values from which scenarios are generated, if any are.
     pub repertoire: Option<Repertoire>,
     /// The timeouts with which a replica takes over, or stops waiting for another one.
@@ -140,7 +140,7 @@ impl<P: Protocol> Definition<P> {
             checklist,
             has_tokens: false,
             sections,
-            alone: |_| Vec::new(),
+            single_replica: |_| Vec::new(),
             repertoire: None,
             failover: |_, roles| Failover {
                 suspecting: ReplicaSet::EMPTY.with(roles.successor),

@@ -44,7 +44,7 @@ pub static DEFINITION: LazyLock<AnyDefinition> = LazyLock::new(|| {
         .concat(),
         applies,
         has_tokens: true,
-        alone: crate::single_replica::cases,
+        single_replica: crate::single_replica::cases,
         repertoire: Some(repertoire()),
         failover: |of, roles| failover(&of.log, roles),
         supports: Certification::supports,

@@ -34,7 +34,7 @@ pub static DEFINITION: LazyLock<AnyDefinition> = LazyLock::new(|| {
         deployment: Some(Deployment::of()),
         properties: properties(),
         applies,
-        alone: crate::single_replica::cases,
+        single_replica: crate::single_replica::cases,
         repertoire: Some(repertoire()),
         supports: Convergent::supports,
         omissions: OMISSIONS,

@@ -31,7 +31,7 @@ pub static DEFINITION: LazyLock<AnyDefinition> = LazyLock::new(|| {
         ]
         .concat(),
         has_tokens: true,
-        alone: crate::single_replica::cases,
+        single_replica: crate::single_replica::cases,
         repertoire: Some(repertoire()),
         supports: HomeRegion::supports,
         omissions: OMISSIONS,

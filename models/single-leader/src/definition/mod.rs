@@ -57,7 +57,7 @@ pub static DEFINITION: LazyLock<AnyDefinition> = LazyLock::new(|| {
         ]
         .concat(),
         applies,
-        alone: crate::single_replica::cases,
+        single_replica: crate::single_replica::cases,
         repertoire: Some(repertoire()),
         failover: repertoire::failover,
         supports: SingleLeader::supports,

@@ -22,13 +22,13 @@ const FAULTS: Environment =
 /// A table for each guarantee, with the evidence for its properties. `nodes` is the default
 /// configuration of nodes.
 pub(super) fn promises(nodes: &Erased, family: &Family) -> String {
-    let (mut tables, alone) = (Vec::new(), family.alone());
+    let (mut tables, single_replica) = (Vec::new(), family.single_replica_cases());
     for promise in &family.promises {
         let rows = promise.properties.iter().map(|property| {
             let name = property.name;
             let elsewhere = if promise.is_generated {
                 "Checked by the generated scenarios."
-            } else if alone.iter().any(|world| world.property(name).is_ok()) {
+            } else if single_replica.iter().any(|world| world.property(name).is_ok()) {
                 "Explored by the [single-replica check](../internals/single-replica-check.md)."
             } else {
                 "No quick scenario checks it."

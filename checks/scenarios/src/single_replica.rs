@@ -1,5 +1,5 @@
 //! Presents the single-replica check, which tests one replica against simulated peers, as ordinary
-//! scenarios, with names such as `single-leader:alone/votes-among-5`.
+//! scenarios, with names such as `single-leader:case/votes-among-5`.
 
 use holdfast_cluster::definition::AnyDefinition;
 use holdfast_cluster::erased::Erased;
@@ -12,8 +12,8 @@ use crate::scenario::AnyScenario;
 pub const SECTION: &str = "Replicas alone";
 
 /// The suffix of a family's name that selects its single-replica check. One scenario is named
-/// `FAMILY:alone/NAME`.
-pub const ALONE: &str = ":alone";
+/// `FAMILY:case/NAME`.
+pub const SINGLE_REPLICA: &str = ":alone";
 
 /// A selection of a family's single-replica scenarios.
 #[derive(Clone, Copy, Debug)]
@@ -29,27 +29,27 @@ pub(crate) fn scenarios(
     definition: &'static AnyDefinition,
     wanted: Wanted<'_>,
 ) -> Vec<AnyScenario> {
-    let all = (definition.alone)(with_each_setting(definition, 3)).into_iter();
-    let selected = all.filter_map(|alone| {
-        let name = format!("{}{ALONE}/{}", definition.name, alone.name);
+    let all = (definition.single_replica)(with_each_setting(definition, 3)).into_iter();
+    let selected = all.filter_map(|case| {
+        let name = format!("{}{SINGLE_REPLICA}/{}", definition.name, case.name);
         let is_wanted = match wanted {
-            Wanted::Exhaustive => !alone.is_random,
-            Wanted::Random => alone.is_random,
+            Wanted::Exhaustive => !case.is_random,
+            Wanted::Random => case.is_random,
             Wanted::Named(only) => only == name,
         };
-        is_wanted.then(|| scenario(definition, interned(&name), alone))
+        is_wanted.then(|| scenario(definition, interned(&name), case))
     });
     selected.collect()
 }
 
-/// The scenario that claims that the properties of `alone` hold. It omits those that its settings
+/// The scenario that claims that the properties of `case` hold. It omits those that its settings
 /// and faults do not guarantee.
 fn scenario(
     definition: &'static AnyDefinition,
     name: &'static str,
-    alone: Alone<Erased>,
+    case: Alone<Erased>,
 ) -> AnyScenario {
-    let Alone { past, protocol, me, environment, mut properties, tier, .. } = alone;
+    let Alone { past, protocol, me, environment, mut properties, tier, .. } = case;
     let conditions = Conditions::of(environment, &[]);
     properties.retain(|property| {
         let promises = definition.promises.iter();
