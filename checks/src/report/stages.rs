@@ -112,10 +112,10 @@ fn theorems(findings: &Findings<'_>) -> String {
         _ => return "Theorems: not tried, because the run ended first.".to_owned(),
     };
     let proved = sum(&findings.theorems, |it| (it.status() == Status::Fine).into());
-    let doubt =
+    let caveat =
         if findings.is_refinement_checked() { "" } else { ", but the code may not refine them" };
     let untied = findings.untied().map(|it| format!(" {it}")).unwrap_or_default();
-    format!("Theorems: {proved} of {all} proved{doubt}.{skipped}{untied}")
+    format!("Theorems: {proved} of {all} proved{caveat}.{skipped}{untied}")
 }
 
 fn generated(Findings { generated, .. }: &Findings<'_>) -> String {

@@ -188,10 +188,10 @@ fn disk_of_a_log(mut persistent: Value) -> Value {
     if let Some(registry) = persistent.get_mut("Controller") {
         return json!({ "registry": registry.take() });
     }
-    let (mut fields, doubt) = match persistent.get_mut("InDoubt") {
+    let (mut fields, attempt) = match persistent.get_mut("InDoubt") {
         Some(recovering) => (recovering["durable"].take(), recovering["nonce"].take()),
         None => (persistent["Replica"].take(), Value::Null),
     };
-    fields["doubt"] = doubt;
+    fields["doubt"] = attempt;
     fields
 }

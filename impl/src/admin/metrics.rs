@@ -140,7 +140,7 @@ pub(super) fn text(
     );
     let help =
         "Whether the disk may have forgotten something, so that the replica waits for others.";
-    tell("in_doubt", "gauge", help, &one(u64::from(status.facts().in_doubt())));
+    tell("in_doubt", "gauge", help, &one(u64::from(status.facts().in_recovery())));
     let help = "Bytes of the latest snapshot and of the log since then, on disk.";
     tell("store_bytes", "gauge", help, &one(stored.bytes));
     let help = "The limit of store_bytes. Beyond it, only deletions are accepted.";

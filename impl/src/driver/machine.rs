@@ -165,8 +165,8 @@ impl<P: Hosted> Recovering for Machine<P> {
         self.protocol.observe(&self.replica, &mut self.observer.borrow_mut())
     }
 
-    fn is_in_doubt(&self) -> bool {
-        P::is_in_doubt(&self.replica)
+    fn is_recovering(&self) -> bool {
+        P::is_recovering(&self.replica)
     }
 
     fn last_request(&self, client: ClientId) -> Option<RequestId> {

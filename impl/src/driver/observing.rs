@@ -103,7 +103,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let patience = ANSWERS_WITHIN.max(timers.heartbeat * HEARTBEATS);
         let heard = self.peers.heard_within(patience, self.alarms.checked_at()).with(me);
         let log = status.facts().log();
-        let may_reconcile = P::NAMES_UPDATES && status.facts().in_doubt();
+        let may_reconcile = P::NAMES_UPDATES && status.facts().in_recovery();
         let has_leader = log.is_none_or(|log| log.leader.is_some());
         // Only members are sent heartbeats. A candidate still names the leader that it has missed.
         let misses_leader = status.observation.role == "candidate"
@@ -118,7 +118,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             )
         } else if self.storage.hangs() {
             Some("the disk hangs")
-        } else if status.facts().in_doubt() {
+        } else if status.facts().in_recovery() {
             Some(match status.facts().log() {
                 Some(_) => {
                     "in doubt: the disk may have lost writes, so this replica waits until the others commit an entry. If they cannot, restart it with rejoin = \"trusted\". See spec-docs/nodes/runbook.md#a-disk-has-lost-synced-data"
@@ -161,7 +161,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// from before the restart.
     pub(super) fn shown(&self) -> Option<Contents> {
         let is_member = || !is_outside(&self.machine.observe().facts, self.settings.me);
-        (self.recovery.has_caught_up() && !self.machine.is_in_doubt() && is_member()).then(|| {
+        (self.recovery.has_caught_up() && !self.machine.is_recovering() && is_member()).then(|| {
             self.machine.contents_at(timestamp(self.alarms.checked_at(), &self.settings.timers))
         })
     }

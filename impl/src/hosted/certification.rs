@@ -48,8 +48,8 @@ impl Hosted for Certification {
         self.log.trusts_every_disk()
     }
 
-    fn is_in_doubt(replica: &Replica) -> bool {
-        SingleLeader::is_in_doubt(&replica.log)
+    fn is_recovering(replica: &Replica) -> bool {
+        SingleLeader::is_recovering(&replica.log)
     }
 
     fn syncs_at_once(&self) -> bool {

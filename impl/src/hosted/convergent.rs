@@ -36,7 +36,7 @@ impl Hosted for Convergent {
 
     /// A recovering replica accepts no update.
     fn follows(replica: &Replica, earlier: Author) -> bool {
-        Self::is_in_doubt(replica)
+        Self::is_recovering(replica)
             || Self::last_request(replica, earlier.client) >= Some(earlier.request)
     }
 
@@ -78,8 +78,8 @@ impl Hosted for Convergent {
         }
     }
 
-    fn is_in_doubt(replica: &Self::Replica) -> bool {
-        replica.durable.doubt.is_some()
+    fn is_recovering(replica: &Self::Replica) -> bool {
+        replica.durable.recovering.is_some()
     }
 
     fn last_request(replica: &Replica, client: ClientId) -> Option<RequestId> {
@@ -123,7 +123,7 @@ impl Hosted for Convergent {
     }
 
     fn applied_updates(durable: &Durable, author: ReplicaId) -> Option<u64> {
-        durable.doubt.is_none().then(|| durable.delivered.counter(author))
+        durable.recovering.is_none().then(|| durable.delivered.counter(author))
     }
 
     fn new_baseline(
@@ -216,7 +216,7 @@ impl Hosted for Convergent {
             early: replica.waiting.len(),
             untold: durable.events.len(),
             digest: format!("{:016x}", observer.digest),
-            in_doubt: durable.doubt.is_some(),
+            in_recovery: durable.recovering.is_some(),
         };
         Observation { role: "leader", facts: Facts::Cells(facts) }
     }

@@ -66,7 +66,8 @@ pub struct LogFacts {
     /// Whether the replica is recovering, because its disk may have lost synced data. Meanwhile it
     /// neither leads, votes nor answers reads.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub in_doubt: bool,
+    #[serde(rename = "in_doubt")]
+    pub in_recovery: bool,
 }
 
 /// The state of a leaderless replica.
@@ -92,7 +93,8 @@ pub struct RegisterFacts {
     /// Whether the replica is recovering, because its disk may have lost synced data. It serves no
     /// client until its peers have sent their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub in_doubt: bool,
+    #[serde(rename = "in_doubt")]
+    pub in_recovery: bool,
 }
 
 /// The state of a replica of convergent data.
@@ -119,7 +121,8 @@ pub struct CellFacts {
     /// Whether the replica is recovering, because its disk may have lost synced data. It serves no
     /// client until its peers have sent their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub in_doubt: bool,
+    #[serde(rename = "in_doubt")]
+    pub in_recovery: bool,
 }
 
 /// The state of a replica that certifies transactions in log order.
@@ -154,7 +157,8 @@ pub struct RegionFacts {
     /// Whether the replica is recovering, because its disk may have lost synced data. It serves no
     /// client until its peers have sent their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub in_doubt: bool,
+    #[serde(rename = "in_doubt")]
+    pub in_recovery: bool,
 }
 
 /// The state of a replica with distributed locks and two-phase commit.
@@ -177,7 +181,8 @@ pub struct LockFacts {
     /// Whether the replica is recovering, because its disk may have lost synced data. It serves no
     /// client until its peers have sent their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub in_doubt: bool,
+    #[serde(rename = "in_doubt")]
+    pub in_recovery: bool,
 }
 
 impl Facts {
@@ -197,14 +202,14 @@ impl Facts {
 
     /// Whether the replica is recovering, because its disk may have lost synced data.
     #[must_use]
-    pub(crate) const fn in_doubt(&self) -> bool {
+    pub(crate) const fn in_recovery(&self) -> bool {
         match self {
-            Self::Log(facts) => facts.in_doubt,
-            Self::Order(facts) => facts.log.in_doubt,
-            Self::Registers(facts) => facts.in_doubt,
-            Self::Cells(facts) => facts.in_doubt,
-            Self::Regions(facts) => facts.in_doubt,
-            Self::Locks(facts) => facts.in_doubt,
+            Self::Log(facts) => facts.in_recovery,
+            Self::Order(facts) => facts.log.in_recovery,
+            Self::Registers(facts) => facts.in_recovery,
+            Self::Cells(facts) => facts.in_recovery,
+            Self::Regions(facts) => facts.in_recovery,
+            Self::Locks(facts) => facts.in_recovery,
             Self::Own(_) => false,
         }
     }

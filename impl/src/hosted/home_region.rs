@@ -47,8 +47,8 @@ impl Hosted for HomeRegion {
         }
     }
 
-    fn is_in_doubt(replica: &Self::Replica) -> bool {
-        replica.durable.doubt.is_some()
+    fn is_recovering(replica: &Self::Replica) -> bool {
+        replica.durable.recovering.is_some()
     }
 
     fn progress(durable: &Durable, _: ReplicaId) -> u64 {
@@ -215,7 +215,7 @@ impl Hosted for HomeRegion {
             kept: durable.entries.len(),
             records: durable.records.len(),
             suspected: suspected.iter().collect(),
-            in_doubt: durable.doubt.is_some(),
+            in_recovery: durable.recovering.is_some(),
         };
         Observation { role: "region", facts: Facts::Regions(facts) }
     }

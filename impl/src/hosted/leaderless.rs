@@ -70,8 +70,8 @@ impl Hosted for Leaderless {
         }
     }
 
-    fn is_in_doubt(replica: &Self::Replica) -> bool {
-        replica.durable.doubt.is_some()
+    fn is_recovering(replica: &Self::Replica) -> bool {
+        replica.durable.recovering.is_some()
     }
 
     fn is_bulky(_: &Message) -> bool {
@@ -222,7 +222,7 @@ impl Hosted for Leaderless {
             compared_at_once: self.compared_at_once(),
             compared,
             incarnation: durable.incarnation,
-            in_doubt: durable.doubt.is_some(),
+            in_recovery: durable.recovering.is_some(),
         };
         Observation { role: "home", facts: Facts::Registers(facts) }
     }

@@ -52,8 +52,8 @@ impl Hosted for Locking {
         }
     }
 
-    fn is_in_doubt(replica: &Self::Replica) -> bool {
-        replica.durable.doubt.is_some()
+    fn is_recovering(replica: &Self::Replica) -> bool {
+        replica.durable.recovering.is_some()
     }
 
     fn last_request(replica: &Replica, client: ClientId) -> Option<RequestId> {
@@ -140,7 +140,7 @@ impl Hosted for Locking {
             prepared: durable.prepared.len(),
             decided: durable.decided.len(),
             registers: durable.cells.len(),
-            in_doubt: durable.doubt.is_some(),
+            in_recovery: durable.recovering.is_some(),
         };
         Observation { role: "replica", facts: Facts::Locks(facts) }
     }

@@ -197,7 +197,7 @@ pub trait Hosted:
 
     /// Whether the replica is recovering from a possible loss of synced data. [`Self::observe`]
     /// reports the same.
-    fn is_in_doubt(_replica: &Self::Replica) -> bool {
+    fn is_recovering(_replica: &Self::Replica) -> bool {
         false
     }
 

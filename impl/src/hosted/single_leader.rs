@@ -87,8 +87,8 @@ impl Hosted for SingleLeader {
             | Persistence::Lazy => replica.durable.clone(),
             Persistence::EpochOnly | Persistence::LogOnly | Persistence::Nothing => return None,
         };
-        Some(match replica.doubt {
-            Some(nonce) => PersistentState::InDoubt { durable, nonce },
+        Some(match replica.recovering {
+            Some(nonce) => PersistentState::Recovering { durable, nonce },
             None => PersistentState::Replica(durable),
         })
     }
@@ -101,8 +101,8 @@ impl Hosted for SingleLeader {
         !self.recovers()
     }
 
-    fn is_in_doubt(participant: &Participant) -> bool {
-        matches!(participant, Participant::Replica(replica) if replica.doubt.is_some())
+    fn is_recovering(participant: &Participant) -> bool {
+        matches!(participant, Participant::Replica(replica) if replica.recovering.is_some())
     }
 
     fn syncs_at_once(&self) -> bool {
@@ -314,7 +314,7 @@ fn observe(policy: &SingleLeader, replica: &Replica, members: ReplicaSet) -> Obs
         members: members.iter().collect(),
         holders: members.difference(policy.without_data()),
         guaranteed_followers: guaranteed_followers(policy, members),
-        in_doubt: replica.doubt.is_some(),
+        in_recovery: replica.recovering.is_some(),
     };
     Observation { role, facts: Facts::Log(facts) }
 }

@@ -1,5 +1,5 @@
-//! Restarts a replica on a disk that may have lost synced data. Such a replica is *recovering* (*in
-//! doubt* in the code) until it has caught up from its peers.
+//! Restarts a replica on a disk that may have lost synced data. Such a replica is *recovering*
+//! until it has caught up from its peers.
 
 use std::time::Duration;
 
@@ -72,7 +72,7 @@ pub(super) fn has_diverged<P: Hosted, D: Disk>(
     heard: u64,
 ) -> bool {
     let is_short = store.fork().is_some() || heard > store.reported_synced();
-    let cannot_recover = P::NAMES_UPDATES && is_short && blank_in_doubt(protocol, me).is_none();
+    let cannot_recover = P::NAMES_UPDATES && is_short && blank_in_recovery(protocol, me).is_none();
     // With two leaders in one epoch, for example, logs that differ pass Raft's consistency check.
     let used = store.durable().and_then(|it| P::used_numbers(it, me));
     let has_misled = store
@@ -100,7 +100,7 @@ fn prepare_repetition<P: Hosted, D: Disk>(
         store.remove_saved_writes()?;
     }
     let Some(fork) = store.fork().filter(|_| !is_recovering) else { return Ok(false) };
-    let Some(mut blank) = blank_in_doubt(protocol, me) else { return Ok(false) };
+    let Some(mut blank) = blank_in_recovery(protocol, me) else { return Ok(false) };
     if !fork.precedes(P::applied_updates(durable, me).unwrap_or(u64::MAX)) {
         return Ok(false);
     }
@@ -134,13 +134,13 @@ pub(super) fn keep_baseline<P: Hosted, D: Disk>(
 /// The durable state with which a replica returns after losing its disk: an empty state in
 /// recovery. Returns `None` if the protocol cannot recover from that. The models cover this case,
 /// because an empty disk is the oldest copy that they restore.
-pub fn blank_in_doubt<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
+pub fn blank_in_recovery<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
     let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(0));
     doubting.filter(|_| !protocol.trusts_every_disk())
 }
 
 fn is_recovering<P: Hosted>(protocol: &P, me: ReplicaId, durable: &P::Durable) -> bool {
-    P::is_in_doubt(&protocol.start(me, Some(durable), Timestamp::default(), &mut Effects::none()))
+    P::is_recovering(&protocol.start(me, Some(durable), Timestamp::default(), &mut Effects::none()))
 }
 
 /// What a new replica persists at its first boot.

@@ -5,7 +5,7 @@ use holdfast_models::multi_leader::convergent::{self, Convergent};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::ReplicaId;
 
-pub use super::rejoin::blank_in_doubt;
+pub use super::rejoin::blank_in_recovery;
 use super::rejoin::{nonce, starts_before};
 use crate::disk::{Disk, DiskError, DiskIdentity, Journal, Store, Writing, succeed};
 use crate::gateway::latest_start;

@@ -34,8 +34,8 @@ fn assert_no_loss_with_a_forgetful_disk(
     processes.kill(forgetful);
     forget(&processes.data(forgetful));
     processes.start(forgetful);
-    let in_doubt = |of: &Processes| of.state(forgetful).map(|state| state["in_doubt"] == true);
-    processes.wait("it is in doubt", |of| in_doubt(of) == Some(true));
+    let in_recovery = |of: &Processes| of.state(forgetful).map(|state| state["in_doubt"] == true);
+    processes.wait("it is in doubt", |of| in_recovery(of) == Some(true));
 
     processes.kill(leader);
     processes.start(away);
@@ -47,7 +47,7 @@ fn assert_no_loss_with_a_forgetful_disk(
 
     processes.start(leader);
     processes.elected(&[0, 1, 2]);
-    processes.wait("it is in doubt no more", |of| in_doubt(of) == Some(false));
+    processes.wait("it is in doubt no more", |of| in_recovery(of) == Some(false));
     for index in 0..40 {
         let answer = processes.ask_again(away, &["GET", &format!("key{index}")]);
         assert_eq!(answer, index.to_string());

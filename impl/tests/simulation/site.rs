@@ -237,8 +237,8 @@ impl<P: Subject> Site<P> {
         // late may know a boot of the disk in between. Some policies never sync, and so keep the
         // evidence of the first loss.
         let syncs = self.policy.gives_up().iter().all(|it| it.setting != "persistence");
-        let may_doubt_again = self.losses > u32::from(syncs);
-        let is_whole = !self.has_forgotten && !self.may_refuse && !may_doubt_again;
+        let may_recover_again = self.losses > u32::from(syncs);
+        let is_whole = !self.has_forgotten && !self.may_refuse && !may_recover_again;
         if let Some(evidence) = store.evidence().filter(|_| is_whole) {
             return Err(Stopped::Doubted(evidence));
         }

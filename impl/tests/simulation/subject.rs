@@ -14,7 +14,7 @@ use holdfast_models::single_leader::{AckRule, Election, Participant, Rejoin, Rol
 use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value, is_majority};
 use holdfast_node::config::{Chosen, Family};
 use holdfast_node::hosted::Hosted;
-use holdfast_node::node::restoring::{blank_in_doubt, successor};
+use holdfast_node::node::restoring::{blank_in_recovery, successor};
 use holdfast_node::random::Random;
 use holdfast_reference::consistency::{Guarantee, History};
 use holdfast_reference::{Consistency, Freshness, Overwrites, Reference};
@@ -125,7 +125,7 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
 
     /// What `node restore` writes for a lost replica, given the disks of all others, if it can now.
     fn restored(&self, lost: ReplicaId, _: Vec<Self::Durable>) -> Option<(Self::Durable, u64)> {
-        Some((blank_in_doubt(self, lost)?, 0))
+        Some((blank_in_recovery(self, lost)?, 0))
     }
 
     /// Whether a new connection to a replica certainly finds the write of this value.
@@ -402,7 +402,7 @@ impl Subject for Convergent {
         others: Vec<Self::Durable>,
     ) -> Option<(Self::Durable, u64)> {
         if self.topology != Topology::AllToAll {
-            return Some((blank_in_doubt(self, lost)?, 0));
+            return Some((blank_in_recovery(self, lost)?, 0));
         }
         let first = others
             .first()

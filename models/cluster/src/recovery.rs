@@ -42,7 +42,7 @@ pub fn answers<'a, S: Clone + 'a>(
 #[derive(Clone, Copy, Debug)]
 pub struct Standing {
     /// The current attempt, if the replica is recovering.
-    pub doubt: Option<Attempt>,
+    pub recovering: Option<Attempt>,
     /// The generations on its disk.
     pub generations: Generations,
     /// The current round, and who has answered.
@@ -51,18 +51,18 @@ pub struct Standing {
 
 impl Standing {
     fn is_announcing(self) -> bool {
-        self.doubt.is_some() && self.recovery.round == Round::Announce
+        self.recovering.is_some() && self.recovery.round == Round::Announce
     }
 
     fn awaits(self, attempt: Attempt, round: Round) -> bool {
-        self.doubt == Some(attempt) && self.recovery.round == round
+        self.recovering == Some(attempt) && self.recovery.round == round
     }
 
     /// What the replica has to ask, if it has this `state`.
     pub fn question<S>(self, state: S) -> Option<RecoveryMessage<S>> {
         Some(match self.recovery.round {
-            Round::Announce => RecoveryMessage::Announce(self.doubt?),
-            round => RecoveryMessage::Share(self.doubt?, round, state),
+            Round::Announce => RecoveryMessage::Announce(self.recovering?),
+            round => RecoveryMessage::Share(self.recovering?, round, state),
         })
     }
 
@@ -117,7 +117,7 @@ impl Standing {
         discards: bool,
     ) -> Result<bool, String> {
         use RecoveryMessage::{Announce, Announcing, Lacking, Offer, Share, Stored};
-        let Some(attempt) = self.doubt else { return Ok(false) };
+        let Some(attempt) = self.recovering else { return Ok(false) };
         let Recovery { round, answered } = self.recovery;
         let counts = |message: &RecoveryMessage<S>| match *message {
             Offer(of, _) => self.awaits(of, Round::Announce),
@@ -145,7 +145,7 @@ impl Standing {
         } else {
             (Some(attempt), Recovery { round, answered })
         };
-        let waits = (after.doubt, after.recovery) == right;
+        let waits = (after.recovering, after.recovery) == right;
         demand(waits, "wait for all other replicas in each round of its recovery")?;
         Ok(is_over || again)
     }

@@ -154,7 +154,7 @@ impl<S> RecoveryMessage<S> {
 /// The parts of a replica's state that a recovery changes.
 pub struct Parts<'a> {
     /// The current attempt, if the replica is recovering. It is durable.
-    pub doubt: &'a mut Option<Attempt>,
+    pub recovering: &'a mut Option<Attempt>,
     /// The generations, which are durable.
     pub generations: &'a mut Generations,
     /// The progress of the current attempt.
@@ -191,8 +191,9 @@ pub trait Recovers {
 
 /// If the replica is recovering, asks the peers that have not answered in the current round.
 pub fn ask<T: Recovers>(step: &mut T) {
-    let Parts { doubt: &mut Some(attempt), recovery: &mut Recovery { round, answered }, .. } =
-        step.parts()
+    let Parts {
+        recovering: &mut Some(attempt), recovery: &mut Recovery { round, answered }, ..
+    } = step.parts()
     else {
         return;
     };
@@ -207,8 +208,9 @@ pub fn ask<T: Recovers>(step: &mut T) {
 
 /// Handles a message of this replica's recovery, or of the recovery of its sender.
 pub fn on_message<T: Recovers>(step: &mut T, from: ReplicaId, message: &RecoveryMessage<T::State>) {
-    let Parts { doubt, generations, recovery } = step.parts();
-    let (own, generation) = (doubt.map(|attempt| (attempt, recovery.round)), generations.current);
+    let Parts { recovering, generations, recovery } = step.parts();
+    let (own, generation) =
+        (recovering.map(|attempt| (attempt, recovery.round)), generations.current);
     let is_announcing = matches!(own, Some((_, Round::Announce)));
     match *message {
         // ignored: the answer belongs to a round that is no longer in progress.
@@ -253,7 +255,7 @@ pub fn on_message<T: Recovers>(step: &mut T, from: ReplicaId, message: &Recovery
 /// Counts the answer of `peer`, and ends the round if it was the last.
 fn count<T: Recovers>(step: &mut T, peer: ReplicaId) {
     let peers = step.peers();
-    let Parts { doubt, generations, recovery } = step.parts();
+    let Parts { recovering, generations, recovery } = step.parts();
     recovery.answered = recovery.answered.with(peer);
     if !peers.is_subset(recovery.answered) {
         return;
@@ -265,7 +267,7 @@ fn count<T: Recovers>(step: &mut T, peer: ReplicaId) {
             generations.current = generations.current.max(generation);
             recovery.round = Round::Confirm;
         }
-        Round::Confirm => *doubt = None,
+        Round::Confirm => *recovering = None,
     }
     step.leave_round(round);
     ask(step);
@@ -273,7 +275,7 @@ fn count<T: Recovers>(step: &mut T, peer: ReplicaId) {
 
 /// If the replica is recovering, proposes a generation above every one that is known here.
 fn propose<T: Recovers>(step: &mut T) {
-    let Parts { doubt: Some(attempt), generations, recovery } = step.parts() else { return };
+    let Parts { recovering: Some(attempt), generations, recovery } = step.parts() else { return };
     attempt.proposals = attempt.proposals.saturating_add(1);
     generations.proposed = generations.proposed.max(attempt.generation_floor()).saturating_add(1);
     *recovery = Recovery { round: Round::Propose(generations.proposed), ..Recovery::default() };

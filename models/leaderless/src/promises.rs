@@ -272,10 +272,10 @@ const fn is_deletion(operation: &Operation) -> bool {
 }
 
 impl Recovering for Leaderless {
-    /// A replica in doubt recovers from all others.
+    /// A recovering replica recovers from all others.
     fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
         let policy = view.protocol();
-        let is_trusted = |id| view.replica(id).is_some_and(|replica| !Self::is_in_doubt(replica));
+        let is_trusted = |id| view.replica(id).is_some_and(|replica| !Self::is_recovering(replica));
         let homes = policy.homes(&Key::from("x")).intersection(replicas);
         let majority =
             if policy.agreement == Agreement::Nothing { 0 } else { policy.copies / 2 + 1 };
@@ -305,7 +305,7 @@ impl Recovering for Leaderless {
 
     /// A quorum answers whether or not its replicas agree.
     fn serves_unrecovered(view: &Moment<'_>) -> bool {
-        view.running().all(|(_, replica)| !Self::is_in_doubt(replica))
+        view.running().all(|(_, replica)| !Self::is_recovering(replica))
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {

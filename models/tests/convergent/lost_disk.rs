@@ -42,7 +42,7 @@ fn a_replica_in_doubt_refuses_requests_and_asks_again() {
     assert_eq!(network.heard(), [(2, Outcome::Refused(Refusal::Behind))]);
     network.fire(0, Timer::Gossip);
     network.deliver();
-    assert_eq!(network.replicas[0].durable.doubt, None);
+    assert_eq!(network.replicas[0].durable.recovering, None);
 }
 
 #[test]

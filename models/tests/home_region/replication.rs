@@ -109,7 +109,7 @@ fn a_region_in_doubt_asks_again() {
     network.in_flight.clear();
     network.fire(0, Timer::Gossip);
     network.deliver();
-    assert_eq!(network.replicas[0].durable.doubt, None);
+    assert_eq!(network.replicas[0].durable.recovering, None);
 }
 
 #[test]

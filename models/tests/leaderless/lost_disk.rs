@@ -28,7 +28,7 @@ fn a_replica_recovers_registers_and_promises_range_by_range() {
         true
     });
     let [other, recovered] = [0, 1].map(|id| &network.replicas[id].durable);
-    assert_eq!(recovered.doubt, None);
+    assert_eq!(recovered.recovering, None);
     assert_eq!((&recovered.registers, &recovered.promised), (&other.registers, &other.promised));
 }
 
@@ -39,7 +39,7 @@ fn a_replica_in_doubt_asks_again() {
     assert!(network.replicas[1].armed.contains(&Timer::Resend));
     network.fire(1, Timer::Resend);
     network.deliver();
-    assert_eq!(network.replicas[1].durable.doubt, None);
+    assert_eq!(network.replicas[1].durable.recovering, None);
 }
 
 /// Its tags and ballots then differ from those that it has forgotten.

@@ -105,7 +105,7 @@ fn a_replica_in_doubt_refuses_requests_and_asks_again() {
     assert_eq!(network.heard(), [(2, Outcome::Refused(Refusal::Behind))]);
     network.fire(1, Timer::Repeat);
     network.deliver();
-    assert_eq!(network.replicas[1].durable.doubt, None);
+    assert_eq!(network.replicas[1].durable.recovering, None);
 }
 
 #[test]
@@ -155,7 +155,7 @@ fn states_count_only_after_all_others_have_disregarded_the_old_promises() {
         let told = network.replicas[usize::from(other)].receive(1, Message::Recover(NONCE));
         network.replicas[1].receive(other, told.send[0].1.clone());
     }
-    assert_eq!(network.replicas[1].durable.doubt, Some(NONCE));
+    assert_eq!(network.replicas[1].durable.recovering, Some(NONCE));
 }
 
 /// All replicas return from these disks at once.

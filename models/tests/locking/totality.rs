@@ -26,14 +26,14 @@ fn changes() -> impl Strategy<Value = Change> {
 
 fn states() -> impl Strategy<Value = Told> {
     let held = vec((keys(), contents(), option::of((transactions(), changes()))), 0..3);
-    (any::<bool>(), numbers(), held).prop_map(|(is_in_doubt, time, held)| {
+    (any::<bool>(), numbers(), held).prop_map(|(is_recovering, time, held)| {
         let (mut cells, mut prepared) = (Map::default(), Map::default());
         for (key, value, promise) in held {
             cells.insert(key.clone(), Cell { value, ..Cell::default() });
             prepared
                 .set(key, promise.map(|(transaction, change)| Prepared { transaction, change }));
         }
-        Told { is_in_doubt, time, cells, prepared, answered: Map::default() }
+        Told { is_recovering, time, cells, prepared, answered: Map::default() }
     })
 }
 

@@ -123,8 +123,10 @@ impl Inspect for Participant {
 
     fn kept(&self, sync: SyncPolicy) -> Option<Persist<PersistentState>> {
         let durable = match self {
-            Self::Replica(replica) | Self::Witness(replica) => match replica.doubt {
-                Some(nonce) => PersistentState::InDoubt { durable: replica.durable.clone(), nonce },
+            Self::Replica(replica) | Self::Witness(replica) => match replica.recovering {
+                Some(nonce) => {
+                    PersistentState::Recovering { durable: replica.durable.clone(), nonce }
+                }
                 None => PersistentState::Replica(replica.durable.clone()),
             },
             Self::Controller(of) => PersistentState::Controller(of.registry.clone()),

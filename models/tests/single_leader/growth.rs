@@ -123,7 +123,7 @@ fn a_leader_without_a_successor_does_not_remove_itself() {
 fn a_disk_is_doubted_however_few_members_it_names() {
     let doubts = |policy: SingleLeader, me, changes: &[Operation]| {
         let doubting = policy.doubting(&disk(&policy, changes), true, 7);
-        Bench::boot(policy, me, doubting, 0).0.replica().doubt.is_some()
+        Bench::boot(policy, me, doubting, 0).0.replica().recovering.is_some()
     };
     assert!(doubts(GROWING, 0, &[add(1), add(2)]));
     assert!(doubts(GROWING, 2, &[add(1)]), "the copy is from before it joined");

@@ -1,5 +1,5 @@
-//! These tests cover recovering replicas (`doubt` in the code). They copy the log, but neither vote
-//! nor acknowledge until their recovery entry is committed.
+//! These tests cover recovering replicas. They copy the log, but neither vote nor acknowledge until
+//! their recovery entry is committed.
 
 use super::bench::{Bench, Effects, Inspect, Roles, persistent};
 use super::messages::{append, appended_after, asked, at, log_id, to, write, written};
@@ -11,7 +11,7 @@ use holdfast_single_leader::{
     Visibility,
 };
 
-const IN_DOUBT: SingleLeader =
+const RECOVERING: SingleLeader =
     SingleLeader { rejoin: Rejoin::InDoubt, batch: 1, ..SingleLeader::majority(3) };
 
 const NONCE: u64 = 7;
@@ -39,7 +39,7 @@ fn continued(effects: &Effects) -> Vec<u64> {
 #[test]
 fn a_candidate_that_learns_of_its_loss_does_not_promote_itself() {
     for is_reminded in [false, true] {
-        let policy = SingleLeader { election: Election::BestReachable, ..IN_DOUBT };
+        let policy = SingleLeader { election: Election::BestReachable, ..RECOVERING };
         let mut bench = Bench::start(policy, 1);
         bench.fire(Timer::Suspect);
         if is_reminded {
@@ -53,14 +53,14 @@ fn a_candidate_that_learns_of_its_loss_does_not_promote_itself() {
 /// The leader then believes no acknowledgement from before the disk forgot.
 #[test]
 fn a_replica_in_doubt_answers_in_a_later_incarnation() {
-    let mut bench = forgetful(IN_DOUBT);
+    let mut bench = forgetful(RECOVERING);
     let effects = bench.receive(0, append(1, log_id(0, 0), &[written(1, 1)], 0));
     assert_eq!(effects.send, [to(0, holds(1))]);
 }
 
 #[test]
 fn a_doubt_ends_when_the_return_is_committed() {
-    let mut bench = forgetful(SingleLeader { visibility: Visibility::Appended, ..IN_DOUBT });
+    let mut bench = forgetful(SingleLeader { visibility: Visibility::Appended, ..RECOVERING });
     let returned = asked(1, ClientId::of(ReplicaId(1)).0, NONCE, write(1));
     let effects = bench.receive(0, append(1, log_id(0, 0), &[returned], 0));
     assert_eq!(effects.send, [to(0, holds(1))], "it is visible, and not committed");
@@ -71,17 +71,17 @@ fn a_doubt_ends_when_the_return_is_committed() {
 /// Otherwise it could vote a second time in that epoch.
 #[test]
 fn a_doubt_ends_only_with_a_committed_entry_of_the_present_epoch() {
-    let mut bench = forgetful(IN_DOUBT);
+    let mut bench = forgetful(RECOVERING);
     let returned = asked(1, ClientId::of(ReplicaId(1)).0, NONCE, write(1));
     bench.receive(2, append(2, log_id(0, 0), &[returned], 2));
-    assert_eq!(bench.disk.as_ref().and_then(PersistentState::doubt), Some(NONCE));
+    assert_eq!(bench.disk.as_ref().and_then(PersistentState::recovering), Some(NONCE));
     bench.receive(2, append(2, log_id(1, 1), &[written(2, 2)], 2));
-    assert_eq!(bench.disk.as_ref().and_then(PersistentState::doubt), None);
+    assert_eq!(bench.disk.as_ref().and_then(PersistentState::recovering), None);
 }
 
 #[test]
 fn a_leader_logs_the_return_once_and_sends_each_entry_once() {
-    let mut bench = Bench::leader(IN_DOUBT, 3);
+    let mut bench = Bench::leader(RECOVERING, 3);
     assert_eq!(continued(&bench.fire(Timer::Heartbeat)), [0]);
     assert_eq!(continued(&bench.receive(1, holds(1))), [1, 2]);
     assert_eq!(bench.epochs().len(), 4);
@@ -94,24 +94,24 @@ fn a_leader_logs_the_return_once_and_sends_each_entry_once() {
 
 #[test]
 fn the_entry_of_an_earlier_return_ends_no_doubt() {
-    let mut bench = forgetful(IN_DOUBT);
+    let mut bench = forgetful(RECOVERING);
     let earlier = asked(1, ClientId::of(ReplicaId(1)).0, NONCE - 1, write(1));
     assert_eq!(bench.receive(0, append(1, log_id(0, 0), &[earlier], 1)).send, [to(0, holds(1))]);
 }
 
 #[test]
 fn another_return_is_news_to_a_leader() {
-    let mut bench = Bench::leader(IN_DOUBT, 0);
+    let mut bench = Bench::leader(RECOVERING, 0);
     bench.receive(1, holds(0));
     let (epoch, position) = (Epoch(1), at(0));
     let again = Message::AppendedInDoubt { epoch, position, incarnation: NONCE, nonce: NONCE + 1 };
-    assert!(!IN_DOUBT.is_obsolete(&again, ReplicaId(1), &bench.replica));
+    assert!(!RECOVERING.is_obsolete(&again, ReplicaId(1), &bench.replica));
 }
 
 #[test]
 fn a_replica_in_doubt_grants_no_pre_vote() {
     let asking = Message::PreVote { epoch: Epoch(1), last: log_id(0, 0) };
-    assert_eq!(forgetful(IN_DOUBT).receive(2, asking).send, []);
+    assert_eq!(forgetful(RECOVERING).receive(2, asking).send, []);
 }
 
 fn reminder(position: u64, incarnation: u64) -> Message {
@@ -127,8 +127,8 @@ fn a_leader_reminds_a_follower_that_claims_less_than_it_has_acknowledged() {
             Message::NotAppended { epoch: Epoch(1), resume: Some(at(position)), incarnation };
         bench.receive(1, claim).send.contains(&to(1, reminder(2, NONCE)))
     };
-    assert!(reminds(IN_DOUBT, 1, NONCE) && reminds(IN_DOUBT, 2, NONCE - 1));
-    assert!(!reminds(IN_DOUBT, 2, NONCE) && !reminds(IN_DOUBT, 1, NONCE + 1));
+    assert!(reminds(RECOVERING, 1, NONCE) && reminds(RECOVERING, 2, NONCE - 1));
+    assert!(!reminds(RECOVERING, 2, NONCE) && !reminds(RECOVERING, 1, NONCE + 1));
     assert!(reminds(SingleLeader::majority(3), 1, NONCE));
 }
 
@@ -142,7 +142,7 @@ fn a_leader_reminds_a_follower_of_its_incarnation_after_any_outdated_answer() {
             Message::AppendedInDoubt { epoch, position, incarnation, nonce: 1 },
             Message::NotAppended { epoch, resume: None, incarnation },
         ] {
-            let mut bench = Bench::leader(IN_DOUBT, 3);
+            let mut bench = Bench::leader(RECOVERING, 3);
             bench.receive(1, appended_after(1, 2, NONCE));
             let sent = bench.receive(1, answer.clone()).send;
             assert_eq!(
@@ -156,34 +156,34 @@ fn a_leader_reminds_a_follower_of_its_incarnation_after_any_outdated_answer() {
 
 #[test]
 fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
-    let doubt = |policy, reminder| {
+    let recovering = |policy, reminder| {
         let mut bench = Bench::follower(policy, &[1, 1]);
         let kept = bench.receive(0, reminder).persist;
         assert_eq!(
             kept,
-            bench.replica().doubt.and(bench.synced()).map(|synced| Persist {
-                durable: PersistentState::InDoubt {
+            bench.replica().recovering.and(bench.synced()).map(|synced| Persist {
+                durable: PersistentState::Recovering {
                     durable: bench.replica().durable.clone(),
                     nonce: bench.replica().durable.incarnation
                 },
                 ..synced
             })
         );
-        bench.replica().doubt
+        bench.replica().recovering
     };
-    assert_eq!(doubt(IN_DOUBT, reminder(2, 0)), None);
-    assert_eq!(doubt(IN_DOUBT, reminder(3, 0)), Some(1));
-    assert_eq!(doubt(IN_DOUBT, reminder(0, NONCE)), Some(NONCE + 1));
+    assert_eq!(recovering(RECOVERING, reminder(2, 0)), None);
+    assert_eq!(recovering(RECOVERING, reminder(3, 0)), Some(1));
+    assert_eq!(recovering(RECOVERING, reminder(0, NONCE)), Some(NONCE + 1));
     let (epoch, position) = (Epoch(0), at(3));
-    assert_eq!(doubt(IN_DOUBT, Message::Remind { epoch, position, incarnation: 0 }), None);
+    assert_eq!(recovering(RECOVERING, Message::Remind { epoch, position, incarnation: 0 }), None);
 }
 
 #[test]
 fn a_reminded_replica_of_two_only_raises_its_incarnation() {
-    let policy = SingleLeader { replicas: 2, members: ReplicaSet::first(2), ..IN_DOUBT };
+    let policy = SingleLeader { replicas: 2, members: ReplicaSet::first(2), ..RECOVERING };
     let mut bench = Bench::follower(policy, &[1, 1]);
     assert_eq!(bench.receive(0, reminder(3, 0)).persist, bench.synced());
-    assert_eq!((bench.replica().doubt, bench.replica().durable.incarnation), (None, 1));
+    assert_eq!((bench.replica().recovering, bench.replica().durable.incarnation), (None, 1));
 }
 
 /// Why the contract binds an answer to the start that asked. Replica 2 votes for replica 1. Both
@@ -221,13 +221,14 @@ fn a_vote_does_not_count_for_a_later_incarnation_of_its_candidate() {
     assert_eq!(leaders(&network), [4]);
 }
 
-/// The others could never end its doubt. Its disk says so, too, or a later start among more members
-/// would doubt again.
+/// The others could never end its recovery. Its disk says so, too, or a later start among more
+/// members would doubt again.
 #[test]
 fn one_of_two_replicas_takes_part_although_its_disk_has_forgotten() {
-    let bench = forgetful(SingleLeader { replicas: 2, members: ReplicaSet::first(2), ..IN_DOUBT });
+    let bench =
+        forgetful(SingleLeader { replicas: 2, members: ReplicaSet::first(2), ..RECOVERING });
     assert_eq!(
-        (bench.replica().doubt, bench.disk.as_ref().and_then(PersistentState::doubt)),
+        (bench.replica().recovering, bench.disk.as_ref().and_then(PersistentState::recovering)),
         (None, None)
     );
 }
@@ -235,23 +236,23 @@ fn one_of_two_replicas_takes_part_although_its_disk_has_forgotten() {
 #[test]
 fn replicas_are_in_doubt_only_where_the_others_can_choose_a_leader() {
     let unable = [
-        SingleLeader { election: Election::Never, ..IN_DOUBT },
-        SingleLeader { election: Election::Fenced, ack: AckRule::All, ..IN_DOUBT },
+        SingleLeader { election: Election::Never, ..RECOVERING },
+        SingleLeader { election: Election::Fenced, ack: AckRule::All, ..RECOVERING },
         SingleLeader { rejoin: Rejoin::InDoubt, ..SingleLeader::majority(2) },
         SingleLeader { rejoin: Rejoin::AlwaysInDoubt, ..SingleLeader::majority(2) },
-        SingleLeader { witnesses: ReplicaSet::of(&[2]), ..IN_DOUBT },
+        SingleLeader { witnesses: ReplicaSet::of(&[2]), ..RECOVERING },
     ];
     for policy in unable {
         let bench = forgetful(policy);
         let replica = bench.replica();
-        assert_eq!((replica.doubt, replica.durable.incarnation), (None, NONCE), "{policy:?}");
+        assert_eq!((replica.recovering, replica.durable.incarnation), (None, NONCE), "{policy:?}");
     }
 }
 
 /// Elsewhere, every restart would stop the cluster until the replica has recovered.
 #[test]
 fn only_raft_doubts_an_intact_disk() {
-    let always = SingleLeader { rejoin: Rejoin::AlwaysInDoubt, ..IN_DOUBT };
+    let always = SingleLeader { rejoin: Rejoin::AlwaysInDoubt, ..RECOVERING };
     let doubts = |policy: SingleLeader| {
         policy.doubting(&PersistentState::Replica(persistent(&policy, &[])), false, NONCE).is_some()
     };
@@ -263,23 +264,23 @@ fn only_raft_doubts_an_intact_disk() {
 /// The others cannot commit its recovery entry without it.
 #[test]
 fn a_synchronous_follower_is_readmitted_without_a_commit() {
-    let mut network = Network::start(SingleLeader { ack: AckRule::All, ..IN_DOUBT });
+    let mut network = Network::start(SingleLeader { ack: AckRule::All, ..RECOVERING });
     let first = network.replicas[1].disk.clone().expect("a replica persists its first state");
     network.forget(1, &first, NONCE);
-    assert_eq!(network.replicas[1].replica().doubt, Some(NONCE));
+    assert_eq!(network.replicas[1].replica().recovering, Some(NONCE));
     for _ in 0..3 {
         network.fire(0, Timer::Heartbeat);
         network.deliver();
     }
-    assert_eq!(network.replicas[1].replica().doubt, None);
+    assert_eq!(network.replicas[1].replica().recovering, None);
 }
 
 #[test]
 fn a_doubt_ends_when_an_operator_trusts_disks_again() {
-    let disk = forgetful(IN_DOUBT).disk;
-    let trusting = SingleLeader { rejoin: Rejoin::Trusted, ..IN_DOUBT };
-    for (policy, doubts) in [(IN_DOUBT, true), (trusting, false)] {
+    let disk = forgetful(RECOVERING).disk;
+    let trusting = SingleLeader { rejoin: Rejoin::Trusted, ..RECOVERING };
+    for (policy, doubts) in [(RECOVERING, true), (trusting, false)] {
         let bench = Bench::boot(policy, 1, disk.clone(), 0).0;
-        assert_eq!(bench.replica().doubt.is_some(), doubts);
+        assert_eq!(bench.replica().recovering.is_some(), doubts);
     }
 }

@@ -253,9 +253,9 @@ fn an_acknowledgement_of_an_evicted_follower_is_not_obsolete() {
 #[test]
 fn no_answer_is_obsolete_to_a_leader_that_counts_them() {
     let mut bench = Bench::leader(SingleLeader { election: Election::PreVote, ..MAJORITY }, 1);
-    let in_doubt =
+    let in_recovery =
         Message::AppendedInDoubt { epoch: Epoch(1), position: at(1), incarnation: 0, nonce: 7 };
-    for answer in [appended(1, 1), confirmed(1, 0, 0), in_doubt] {
+    for answer in [appended(1, 1), confirmed(1, 0, 0), in_recovery] {
         bench.receive(1, answer.clone());
         assert!(!is_obsolete(&bench, 1, &answer), "{answer:?}");
     }

@@ -18,7 +18,7 @@ pub(super) fn cure(
         |some: &[&Change]| some.iter().fold(chosen.clone(), |chosen, change| chosen.with(change));
     let mut some: Vec<_> = changes.iter().collect();
     // A cure leaves no doubt that a change can remove.
-    let doubts = after(&some).doubts().len();
+    let uncertainties = after(&some).uncertainties().len();
     // Several changes may lead to the same configuration of the model.
     let mut kept = Vec::new();
     let mut is_kept = |configuration: Configuration| {
@@ -28,7 +28,7 @@ pub(super) fn cure(
     };
     let mut keeps = |some: &[&Change]| {
         let changed = after(some);
-        changed.doubts().len() <= doubts
+        changed.uncertainties().len() <= uncertainties
             && !changed.syncs_periodically()
             && configured(&changed).is_ok_and(&mut is_kept)
     };

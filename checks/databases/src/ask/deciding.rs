@@ -165,7 +165,7 @@ impl Trials<'_> {
     /// "while the only disk lasts".
     fn has_a_new_condition(&self, variant: &Chosen<'_>) -> bool {
         let own = self.chosen.conditions().unwrap_or_default();
-        variant.doubts().len() > self.chosen.doubts().len()
+        variant.uncertainties().len() > self.chosen.uncertainties().len()
             || variant.conditions().is_some_and(|all| all.split(", ").any(|it| !own.contains(it)))
     }
 }

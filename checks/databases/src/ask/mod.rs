@@ -106,9 +106,13 @@ impl<'a> Deployment<'a> {
             notes.extend(translation.notes.iter().map(|note| (*note).to_owned()));
         }
         notes.push(format!("Not covered: {}", product.not_covered));
-        let doubts = BTreeSet::from_iter(asked.scopes.iter().flat_map(|it| it.chosen.doubts()));
+        let uncertainties =
+            BTreeSet::from_iter(asked.scopes.iter().flat_map(|it| it.chosen.uncertainties()));
         Ok(Self {
-            not_understood: doubts.into_iter().chain(asked.said.not_understood.clone()).collect(),
+            not_understood: uncertainties
+                .into_iter()
+                .chain(asked.said.not_understood.clone())
+                .collect(),
             is_accepted: asked.is_accepted,
             is_unfinished: unfinished.is_some(),
             bug_in_reads: asked.scopes.iter().find_map(|scope| scope.chosen.bug_in_reads()),

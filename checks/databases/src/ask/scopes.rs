@@ -212,7 +212,7 @@ fn given(product: &Product, said: &Said, stack: &Stack<'_>) -> Vec<Given> {
         own.sort_by_key(|it| !it.scope.is_empty());
         // The settings of a running cluster replace all those with which it was created.
         own.retain(|it| !has_cluster || it.unconfirmed.is_none());
-        if let Some(reason) = doubt(product, part, stack) {
+        if let Some(reason) = uncertainty(product, part, stack) {
             let is_of_a_file = |it: &Given| said.inputs[it.input].role != Some(Role::Cluster);
             for earlier in all.iter_mut().filter(|it| is_of_a_file(it)) {
                 earlier.unconfirmed.get_or_insert_with(|| reason.clone());
@@ -252,7 +252,7 @@ fn question_synchronous_mode(said: &Said, all: &mut [Given]) {
 }
 
 /// Why the settings of files below `part` may not be in force, unless the part repeats them.
-fn doubt(product: &Product, part: &Part<'_>, stack: &Stack<'_>) -> Option<String> {
+fn uncertainty(product: &Product, part: &Part<'_>, stack: &Stack<'_>) -> Option<String> {
     match part.role {
         // Kafka prints only what overrides its file.
         Role::Output if product.name != "kafka" => {

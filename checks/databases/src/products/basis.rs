@@ -110,7 +110,7 @@ impl Chosen<'_> {
     /// The aspects of these settings that the model cannot decide. Any one of them turns a *yes*
     /// into *not decided*.
     #[must_use]
-    pub fn doubts(&self) -> Vec<String> {
+    pub fn uncertainties(&self) -> Vec<String> {
         let own = numbers(&self.release);
         let uncovered = self.covered_releases().filter(|(from, to)| {
             let is_newer = own.first().is_none_or(|major| Some(major) > numbers(to).first());

@@ -130,7 +130,7 @@ impl Chosen<'_> {
         let concern = (self.has("w") && is_open("w")).then_some(("w", "majority"));
         open.fold(self.set(concern), |chosen, change| {
             Some(chosen.with(&change))
-                .filter(|it| it.doubts().len() <= self.doubts().len())
+                .filter(|it| it.uncertainties().len() <= self.uncertainties().len())
                 .unwrap_or(chosen)
         })
     }

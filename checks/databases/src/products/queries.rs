@@ -238,7 +238,10 @@ mod tests {
         ] {
             let product = crate::products::find(name).expect(name);
             assert_eq!(product.release_in(output), release);
-            assert!(Chosen::new(product, []).in_release(release).doubts().is_empty(), "{output}");
+            assert!(
+                Chosen::new(product, []).in_release(release).uncertainties().is_empty(),
+                "{output}"
+            );
         }
     }
 

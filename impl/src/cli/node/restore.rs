@@ -21,7 +21,7 @@ use crate::disk::{
 use crate::gateway::latest_start;
 use crate::hosted::Hosted;
 use crate::node::RESTORED;
-use crate::node::restoring::{self, blank_in_doubt, fill};
+use crate::node::restoring::{self, blank_in_recovery, fill};
 use crate::private;
 
 pub(super) fn restore(
@@ -91,7 +91,7 @@ fn create_recovering_folder<P: Hosted>(
     (lost, protocol): (DiskIdentity, &str),
     to: &Path,
 ) -> Result<(), Failure> {
-    let Some(durable) = blank_in_doubt(policy, ReplicaId(lost.replica)) else {
+    let Some(durable) = blank_in_recovery(policy, ReplicaId(lost.replica)) else {
         return Err(Failure(CANNOT_RECOVER.to_owned()));
     };
     make((lost, protocol), Some(&durable), 0, to)
@@ -142,7 +142,7 @@ fn beginning(
                 None => Ok(durable.clone()),
             }
         }
-        Some(PersistentState::InDoubt { .. }) => Err(wrong(
+        Some(PersistentState::Recovering { .. }) => Err(wrong(
             "this replica was still recovering and may lack writes: use the folder of another replica",
         )),
         Some(PersistentState::Controller(_)) | None => {

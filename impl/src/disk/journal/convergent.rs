@@ -28,7 +28,7 @@ pub struct CellsChange {
     pub(super) incarnations: Option<BTreeSet<Incarnation>>,
     /// The generations, if they have changed.
     pub(super) generations: Option<Generations>,
-    pub(super) doubt: Option<Attempt>,
+    pub(super) recovering: Option<Attempt>,
 }
 
 impl Journal for Durable {
@@ -52,7 +52,7 @@ impl Journal for Durable {
             incarnations: (self.incarnations != later.incarnations)
                 .then(|| later.incarnations.clone()),
             generations: (self.generations != later.generations).then_some(later.generations),
-            doubt: later.doubt,
+            recovering: later.recovering,
         }
     }
 
@@ -68,7 +68,7 @@ impl Journal for Durable {
             events,
             incarnations,
             generations,
-            doubt,
+            recovering,
         } = change;
         Ok(Self {
             taken,
@@ -81,7 +81,7 @@ impl Journal for Durable {
             events: with(self.events, events),
             incarnations: incarnations.unwrap_or(self.incarnations),
             generations: generations.unwrap_or(self.generations),
-            doubt,
+            recovering,
         })
     }
 

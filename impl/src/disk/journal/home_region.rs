@@ -22,7 +22,7 @@ pub struct RegionChange {
     pub(super) entries: Entries<u64, Entry>,
     /// The generations, if they have changed.
     pub(super) generations: Option<Generations>,
-    pub(super) doubt: Option<Attempt>,
+    pub(super) recovering: Option<Attempt>,
 }
 
 /// The difference between two records of a key. The first two variants are encoded like the
@@ -82,13 +82,21 @@ impl Journal for Durable {
             answered: entries(&self.answered, &later.answered),
             entries: entries(&self.entries, &later.entries),
             generations: (self.generations != later.generations).then_some(later.generations),
-            doubt: later.doubt,
+            recovering: later.recovering,
         }
     }
 
     fn changed(self, change: RegionChange) -> Result<Self, String> {
-        let RegionChange { time, applied, closed, records, answered, entries, generations, doubt } =
-            change;
+        let RegionChange {
+            time,
+            applied,
+            closed,
+            records,
+            answered,
+            entries,
+            generations,
+            recovering,
+        } = change;
         let mut all = self.records;
         for (key, change) in records {
             let record = change.applied_to(all.get(&key))?;
@@ -102,7 +110,7 @@ impl Journal for Durable {
             answered: with(self.answered, answered),
             entries: with(self.entries, entries),
             generations: generations.unwrap_or(self.generations),
-            doubt,
+            recovering,
         })
     }
 

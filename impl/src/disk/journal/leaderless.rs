@@ -20,7 +20,7 @@ pub struct RegistersChange {
     pub(super) incarnation: u64,
     pub(super) homes: Homes,
     pub(super) unsettled: Option<ReplicaSet>,
-    pub(super) doubt: Option<u64>,
+    pub(super) recovering: Option<u64>,
 }
 
 impl Journal for Durable {
@@ -37,7 +37,7 @@ impl Journal for Durable {
             incarnation: later.incarnation,
             homes: later.homes,
             unsettled: later.unsettled,
-            doubt: later.doubt,
+            recovering: later.recovering,
         }
     }
 
@@ -52,7 +52,7 @@ impl Journal for Durable {
             incarnation,
             homes,
             unsettled,
-            doubt,
+            recovering,
         } = change;
         if incarnation < self.incarnation {
             let before = self.incarnation;
@@ -68,7 +68,7 @@ impl Journal for Durable {
             incarnation,
             homes,
             unsettled,
-            doubt,
+            recovering,
         })
     }
 

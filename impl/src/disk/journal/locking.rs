@@ -18,7 +18,7 @@ pub struct LockChange {
     answered: Entries<ClientId, Answered>,
     decided: Entries<Transaction, Key>,
     #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    recovering: Option<u64>,
 }
 
 impl Journal for Durable {
@@ -31,19 +31,19 @@ impl Journal for Durable {
             prepared: entries(&self.prepared, &later.prepared),
             answered: entries(&self.answered, &later.answered),
             decided: entries(&self.decided, &later.decided),
-            doubt: later.doubt,
+            recovering: later.recovering,
         }
     }
 
     fn changed(self, change: LockChange) -> Result<Self, String> {
-        let LockChange { time, cells, prepared, answered, decided, doubt } = change;
+        let LockChange { time, cells, prepared, answered, decided, recovering } = change;
         Ok(Self {
             time,
             cells: with(self.cells, cells),
             prepared: with(self.prepared, prepared),
             answered: with(self.answered, answered),
             decided: with(self.decided, decided),
-            doubt,
+            recovering,
         })
     }
 }

@@ -20,7 +20,7 @@ pub enum PersistentChange {
     /// The participant has another role now.
     Other(PersistentState),
     /// A change of a recovering replica, with the nonce that identifies its restart.
-    InDoubt(DurableChange, u64),
+    Recovering(DurableChange, u64),
     /// A replica whose log was compacted. Its snapshot is the result of the dropped entries, which
     /// the disk has already.
     Compacted(DurableChange),
@@ -48,11 +48,11 @@ impl Journal for PersistentState {
             (Some(before), Self::Replica(after)) => {
                 PersistentChange::Replica(durable_change(before, after))
             }
-            (Some(before), Self::InDoubt { durable, nonce }) => {
-                PersistentChange::InDoubt(durable_change(before, durable), *nonce)
+            (Some(before), Self::Recovering { durable, nonce }) => {
+                PersistentChange::Recovering(durable_change(before, durable), *nonce)
             }
             (None, Self::Controller(after)) => PersistentChange::Controller(after.clone()),
-            (Some(_), Self::Controller(_)) | (None, Self::Replica(_) | Self::InDoubt { .. }) => {
+            (Some(_), Self::Controller(_)) | (None, Self::Replica(_) | Self::Recovering { .. }) => {
                 PersistentChange::Other(later.clone())
             }
         }
@@ -61,18 +61,18 @@ impl Journal for PersistentState {
     fn changed(self, change: PersistentChange) -> Result<Self, String> {
         match (self, change) {
             (
-                Self::Replica(before) | Self::InDoubt { durable: before, .. },
+                Self::Replica(before) | Self::Recovering { durable: before, .. },
                 PersistentChange::Replica(change),
             ) => durable_changed(before, change).map(Self::Replica),
             (
-                Self::Replica(before) | Self::InDoubt { durable: before, .. },
-                PersistentChange::InDoubt(change, nonce),
+                Self::Replica(before) | Self::Recovering { durable: before, .. },
+                PersistentChange::Recovering(change, nonce),
             ) => {
                 let durable = durable_changed(before, change)?;
-                Ok(Self::InDoubt { durable, nonce })
+                Ok(Self::Recovering { durable, nonce })
             }
             (
-                Self::Replica(mut before) | Self::InDoubt { durable: mut before, .. },
+                Self::Replica(mut before) | Self::Recovering { durable: mut before, .. },
                 PersistentChange::Compacted(change),
             ) => {
                 let dropped = change.log.as_ref().map_or(0, |log| log.dropped as usize);
@@ -86,7 +86,7 @@ impl Journal for PersistentState {
             (
                 Self::Controller(_),
                 PersistentChange::Replica(_)
-                | PersistentChange::InDoubt(..)
+                | PersistentChange::Recovering(..)
                 | PersistentChange::Compacted(_),
             ) => Err("a change of a log, where there is none".to_owned()),
         }

@@ -89,7 +89,13 @@ fn generations_move_into_their_fields() {
 
 #[test]
 fn a_recovery_goes_on_after_a_migration() {
-    assert!(migrated::<convergent::Durable>("convergent-recovering/replica-2").doubt.is_some());
-    assert!(migrated::<home_region::Durable>("home-region-recovering/replica-2").doubt.is_some());
-    assert!(migrated::<leaderless::Durable>("leaderless-recovering/replica-2").doubt.is_some());
+    assert!(
+        migrated::<convergent::Durable>("convergent-recovering/replica-2").recovering.is_some()
+    );
+    assert!(
+        migrated::<home_region::Durable>("home-region-recovering/replica-2").recovering.is_some()
+    );
+    assert!(
+        migrated::<leaderless::Durable>("leaderless-recovering/replica-2").recovering.is_some()
+    );
 }

@@ -23,7 +23,7 @@ pub(super) trait Recovering {
     const NAMES_UPDATES: bool;
 
     fn observe(&self) -> Observation;
-    fn is_in_doubt(&self) -> bool;
+    fn is_recovering(&self) -> bool;
     fn last_request(&self, client: ClientId) -> Option<RequestId>;
     fn repetitions(&self, saved: Vec<SavedWrite>) -> Repetitions;
     fn reconciles(&self, peer: ReplicaId, state: &Told) -> bool;
@@ -64,7 +64,7 @@ impl Recovery {
             );
         }
         let (caught_up, was_recovering) =
-            (CaughtUp::since(&replica.observe()), replica.is_in_doubt());
+            (CaughtUp::since(&replica.observe()), replica.is_recovering());
         let comparison = peers.filter(|_| has_diverged).map(Comparison::new);
         Self { me, stage: Stage::Begun { was_recovering }, caught_up, comparison }
     }
@@ -78,7 +78,7 @@ impl Recovery {
         store: &mut Store<impl Disk, impl Journal>,
     ) -> Result<Vec<(ClientId, Request)>, DiskError> {
         match self.stage {
-            Stage::Begun { was_recovering } if !replica.is_in_doubt() => {
+            Stage::Begun { was_recovering } if !replica.is_recovering() => {
                 if was_recovering {
                     self.skip_used_starts(replica, store)?;
                 }
@@ -154,7 +154,7 @@ impl Recovery {
     /// precede a saved one, not even if the node restarts and repeats those again.
     pub(super) fn is_resuming(&self, replica: &impl Recovering) -> bool {
         match self.stage {
-            Stage::Begun { was_recovering } => was_recovering && !replica.is_in_doubt(),
+            Stage::Begun { was_recovering } => was_recovering && !replica.is_recovering(),
             Stage::Syncing(_) => true,
             Stage::Done => false,
         }

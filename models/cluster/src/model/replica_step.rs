@@ -255,7 +255,7 @@ impl<P: Protocol> Cluster<P> {
         let replaced = place.disk.synced.clone().filter(|_| is_kept);
         place.crash(crash);
         place.disk.copied = replaced.or(place.disk.copied.take());
-        self.doubt(state, replica, crash);
+        self.begin_recovery(state, replica, crash);
         let closes = self.closes_connections(crash);
         state.network.forget(|it| it.to == Address::Replica(replica) && (closes || it.is_notice()));
     }
@@ -266,7 +266,7 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Replaces a replica's disk state, if its protocol doubts that this is all that was synced.
-    fn doubt(&self, state: &mut State<P>, replica: ReplicaId, crash: Crash) {
+    fn begin_recovery(&self, state: &mut State<P>, replica: ReplicaId, crash: Crash) {
         let is_short = crash == Crash::Forgetful && !self.environment.unnoticed;
         let place = state.place_mut(replica);
         let Some(written) = &place.disk.written else { return };

@@ -126,24 +126,24 @@ impl<P: Remembering> Property<P> {
                 .all(|(id, replica)| view.disk(id).synced.as_deref() == Some(P::durable(replica)))
         });
 
-        /// A replica is in doubt whether its disk has forgotten something.
+        /// A replica is recovering, in case its disk has forgotten something.
         pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
-            view.running().any(|(_, replica)| P::is_in_doubt(replica))
+            view.running().any(|(_, replica)| P::is_recovering(replica))
         });
 
-        /// Two replicas are in doubt at the same time.
+        /// Two replicas are recovering at the same time.
         pub const TWO_REPLICAS_ARE_IN_DOUBT = witness("two-replicas-are-in-doubt", |view| {
-            view.running().filter(|(_, replica)| P::is_in_doubt(replica)).count() >= 2
+            view.running().filter(|(_, replica)| P::is_recovering(replica)).count() >= 2
         });
 
-        /// A replica that was in doubt takes part again.
+        /// A replica that was recovering takes part again.
         pub const A_DOUBT_ENDS = witness("a-doubt-ends", |view| {
-            view.running().any(|(id, replica)| !P::is_in_doubt(replica) && view.doubts(id) > 0)
+            view.running().any(|(id, replica)| !P::is_recovering(replica) && view.doubts(id) > 0)
         });
 
-        /// No replica stays in doubt.
+        /// No replica stays recovering.
         pub const DOUBTS_END = eventually("doubts-end", |view| {
-            view.running().all(|(_, replica)| !P::is_in_doubt(replica))
+            view.running().all(|(_, replica)| !P::is_recovering(replica))
         });
     }
 }

@@ -300,7 +300,7 @@ fn recovery<P: Protocol>(fault_free: &mut FaultFreeRun<'_, P>) -> Result<(), Str
     )))
 }
 
-/// Whether a fault of the search has taken a replica away, or put one in doubt.
+/// Whether a fault of the search has taken a replica away, or put one recovering.
 fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
     let is_loss = |stage: &&Stage| matches!(stage, Stage::Crash(_, Crash::Permanent));
     let lost_before = preparation(view.clients()).iter().filter(is_loss).count();

@@ -1,5 +1,5 @@
-//! A protocol's guarantees (`Promise` in the code). Each guarantee says under which settings and
-//! faults certain properties have to hold.
+//! A protocol's guarantees. Each guarantee says under which settings and faults certain properties
+//! have to hold.
 
 use crate::answers::Specified;
 use crate::invariants::Replicated;

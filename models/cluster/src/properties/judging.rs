@@ -11,13 +11,13 @@ use holdfast_contract::vocabulary::{
 };
 use holdfast_reference::consistency::{History, Record};
 
-/// A protocol whose replicas each hold all of their durable state, and may be in doubt about it.
+/// A protocol whose replicas each hold all of their durable state, and may be recovering about it.
 pub trait Remembering: Protocol {
     /// The durable state of a running replica.
     fn durable(replica: &Self::Replica) -> &Self::Durable;
 
-    /// Whether a replica is in doubt whether its disk has forgotten something.
-    fn is_in_doubt(replica: &Self::Replica) -> bool;
+    /// Whether a replica is recovering, in case its disk has forgotten something.
+    fn is_recovering(replica: &Self::Replica) -> bool;
 }
 
 /// A protocol whose replicas converge.
@@ -63,20 +63,20 @@ pub fn durables<'a, P: Remembering>(
 /// that has not.
 #[track_caller]
 pub fn none_is_recovering<P: Remembering>(view: &View<'_, P>) -> bool {
-    match view.running().find(|(_, replica)| P::is_in_doubt(replica)) {
+    match view.running().find(|(_, replica)| P::is_recovering(replica)) {
         Some((id, _)) => expect_that(false, format_args!("{id} finishes its recovery")),
         None => true,
     }
 }
 
-/// The beginning or end of a doubt, as a change of a replica. `what` is what its disk may have
+/// The beginning or end of a recovery, as a change of a replica. `what` is what its disk may have
 /// forgotten.
-pub fn doubt_change<P: Remembering>(
+pub fn recovery_change<P: Remembering>(
     before: Option<&P::Replica>,
     after: &P::Replica,
     what: &str,
 ) -> Vec<String> {
-    match (before.is_some_and(P::is_in_doubt), P::is_in_doubt(after)) {
+    match (before.is_some_and(P::is_recovering), P::is_recovering(after)) {
         (false, true) => vec![format!("is recovering: its disk may have lost {what}")],
         (true, false) => vec!["has finished its recovery".to_owned()],
         (false, false) | (true, true) => Vec::new(),

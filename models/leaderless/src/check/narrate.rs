@@ -128,7 +128,7 @@ impl Narrate for Leaderless {
         let promised =
             durable.promised.iter().map(|(key, ballot)| format!("{key}: {}", ballot_of(*ballot)));
         Description::default()
-            .with_some("recovering", durable.doubt.map(|_| "yes"))
+            .with_some("recovering", durable.recovering.map(|_| "yes"))
             .with_some("homes", (durable.homes.changes > 0).then_some(durable.homes.members))
             .with_items("promised", promised.map(Item::new))
             .with_items("hints", hints.map(Item::new))

@@ -1,6 +1,6 @@
 //! Recovers a replica whose disk may have lost synced data, for example after a restore from a
 //! backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the
-//! recovering state `doubt`.
+//! recovering state `recovering`.
 //!
 //! The recovery keeps this invariant: a replica that answers queries has every acknowledged update
 //! and every Paxos ballot that it was counted for, or later ones. It holds while fewer disks lose
@@ -25,13 +25,24 @@ const BYTES_PER_KEY: usize = 16 << 10;
 impl Leaderless {
     /// Returns the durable state with which to start a recovery, or `None` if no recovery is
     /// needed. See [`holdfast_contract::protocol::Protocol::doubting`].
-    pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
-        let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostRegistersRecovered);
+    pub(crate) fn begin_recovery(
+        &self,
+        durable: &Durable,
+        is_short: bool,
+        nonce: u64,
+    ) -> Option<Durable> {
+        let must_recover =
+            is_short && self.replicas > 1 && self.has(Safeguard::LostRegistersRecovered);
         // The restart counter (`incarnation`) on the disk may be outdated. Raise it above all its
         // earlier values, so that answers to messages from before the data loss are ignored.
         let incarnation = durable.incarnation.saturating_add(1).max(nonce);
         let dot_base = if self.keeps_siblings() { dot_base(nonce) } else { 0 };
-        doubts.then(|| Durable { doubt: Some(nonce), incarnation, dot_base, ..durable.clone() })
+        must_recover.then(|| Durable {
+            recovering: Some(nonce),
+            incarnation,
+            dot_base,
+            ..durable.clone()
+        })
     }
 }
 
@@ -57,7 +68,7 @@ impl StepContext<'_> {
     ///    first range.
     /// 3. Arm `Resend`. While the replica is recovering, that timer runs this rule again.
     pub(crate) fn recover(&mut self) {
-        let Some(nonce) = self.replica.durable.doubt else { return };
+        let Some(nonce) = self.replica.durable.recovering else { return };
         let Recovery { disregarding, after, pieces } = &self.replica.recovery;
         let told: ReplicaSet = pieces.keys().copied().collect();
         let (silent, message) = if *disregarding == self.others() {
@@ -125,7 +136,7 @@ impl StepContext<'_> {
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
-        if self.replica.durable.doubt != Some(nonce) || recovery.disregarding.contains(from) {
+        if self.replica.durable.recovering != Some(nonce) || recovery.disregarding.contains(from) {
             // ignored: the message is a duplicate, or belongs to another recovery.
             return;
         }
@@ -177,8 +188,8 @@ impl StepContext<'_> {
     ///    `last` is empty. *Hold* each received register up to and including the key `end`, but
     ///    skip keys that this replica is not a replica of. With siblings, raise `issued[key]` for
     ///    those keys to this replica's latest dot in the register. Clear `recovery.pieces`.
-    /// 3. If every `last` is empty, the recovery is complete: clear `doubt`, and persist. Otherwise
-    ///    set `recovery.after := end`, and *recover*.
+    /// 3. If every `last` is empty, the recovery is complete: clear `recovering`, and persist.
+    ///    Otherwise set `recovery.after := end`, and *recover*.
     pub(crate) fn on_recovered(
         &mut self,
         from: ReplicaId,
@@ -188,7 +199,7 @@ impl StepContext<'_> {
     ) {
         let recovery = &mut self.replica.recovery;
         let durable = &mut self.replica.durable;
-        if durable.doubt != Some(nonce) || recovery.after != *after {
+        if durable.recovering != Some(nonce) || recovery.after != *after {
             // ignored: the message belongs to another recovery, or to another range of keys.
             return;
         }
@@ -214,7 +225,7 @@ impl StepContext<'_> {
             self.replica.recovery.after = last;
         } else {
             self.replica.recovery = Recovery::default();
-            self.replica.durable.doubt = None;
+            self.replica.durable.recovering = None;
         }
         self.persist();
         self.recover();

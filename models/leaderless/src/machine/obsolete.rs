@@ -45,7 +45,7 @@ pub(crate) fn is_obsolete(
         Message::Outdated { homes } => !receiver.durable.is_news(policy, *homes),
         Message::Repair { key, register } => is_known(policy, key, register, receiver),
         Message::Disregarded(nonce) | Message::Recovered { nonce, .. } => {
-            receiver.durable.doubt != Some(*nonce)
+            receiver.durable.recovering != Some(*nonce)
         }
         // Other messages are never treated as obsolete. That is always safe, so a new kind of
         // message needs no arm here.

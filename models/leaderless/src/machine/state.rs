@@ -1,8 +1,8 @@
 //! Defines the state of a replica: its data, the requests that it coordinates, and the part that it
 //! persists.
 //!
-//! In identifiers, the *homes* of a key are the n replicas that store the key, and `doubt` is the
-//! recovery from a loss of synced data.
+//! In identifiers, the *homes* of a key are the n replicas that store the key, and `recovering` is
+//! the recovery from a loss of synced data.
 
 use std::collections::BTreeMap;
 
@@ -98,7 +98,8 @@ pub struct Durable {
     pub unsettled: Option<ReplicaSet>,
     /// The nonce of the current recovery, or none if the replica is not recovering. A replica
     /// recovers if its disk may have lost data or Paxos promises.
-    pub doubt: Option<u64>,
+    #[serde(rename = "doubt")]
+    pub recovering: Option<u64>,
 }
 
 /// The whole state of a replica. A crash loses everything except `durable`.

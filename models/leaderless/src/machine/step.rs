@@ -39,11 +39,11 @@ impl Protocol for Leaderless {
     ///    for hints and tombstones here.
     ///
     /// # Rule 3.6: Begin a recovery, at a start
-    /// 1. If synced data is missing from the disk and the cluster has other replicas, set `doubt`
-    ///    to a new nonce. The incarnation on the disk may be outdated, so set
+    /// 1. If synced data is missing from the disk and the cluster has other replicas, set
+    ///    `recovering` to a new nonce. The incarnation on the disk may be outdated, so set
     ///    `incarnation := max(incarnation + 1, nonce)`. Rule 1.1 then increments it once more.
-    /// 2. Whenever the replica starts with `doubt` set, *recover*. A restart thus does not end the
-    ///    recovery.
+    /// 2. Whenever the replica starts with `recovering` set, *recover*. A restart thus does not end
+    ///    the recovery.
     /// 3. While recovering, drop every `Ask`, and refuse every client request with `Behind` instead
     ///    of running rule 2.1. Like any other reply, the refusal is saved in `answered`.
     fn start(
@@ -86,7 +86,7 @@ impl Protocol for Leaderless {
     }
 
     fn doubting(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
-        self.doubts(durable, is_short, nonce)
+        self.begin_recovery(durable, is_short, nonce)
     }
 
     fn is_obsolete(&self, message: &Message, from: ReplicaId, receiver: &Replica) -> bool {
@@ -129,7 +129,7 @@ pub(crate) struct StepContext<'a> {
 impl StepContext<'_> {
     fn step(&mut self, input: Input<Leaderless>) {
         match input {
-            Input::Request { from, request } if self.replica.durable.doubt.is_some() => {
+            Input::Request { from, request } if self.replica.durable.recovering.is_some() => {
                 let author = Author { client: from, request: request.id };
                 self.finish(author, Outcome::Refused(Refusal::Behind));
             }
@@ -152,7 +152,7 @@ impl StepContext<'_> {
             | Message::Summary { .. }
             | Message::Fetch { .. }
             | Message::Gather { .. }
-                if self.replica.durable.doubt.is_some() =>
+                if self.replica.durable.recovering.is_some() =>
             {
                 // ignored: a recovering replica drops this message, because its answer could omit
                 // data that it has lost.

@@ -40,9 +40,9 @@ properties! { for Leaderless;
         outcomes.any(|outcome| !matches!(outcome, Outcome::Refused(_) | Outcome::Indeterminate))
     });
 
-    /// The replica ends a doubt.
+    /// The replica ends a recovery.
     pub const IT_RECOVERS = witness("it-recovers", |view| {
-        view.running().any(|(id, it)| view.doubts(id) > 0 && it.durable.doubt.is_none())
+        view.running().any(|(id, it)| view.doubts(id) > 0 && it.durable.recovering.is_none())
     });
 }
 
@@ -152,7 +152,7 @@ fn case(name: impl Into<String>, cast: Cast, witness: Property<Leaderless>) -> C
     Alone::new(name, cast.past(), (cast.policy, cast.me), cast, &[OF_ONE, &[witness]].concat())
 }
 
-/// A home, a coordinator, a replica in doubt, and one that is no home if there is one.
+/// A home, a coordinator, a recovering replica, and one that is no home if there is one.
 fn roles(setting: &str, policy: Leaderless) -> Vec<Case> {
     let (is_usual, has_clocks) =
         (setting.is_empty(), !matches!(policy.versions, Versions::Query | Versions::Siblings));

@@ -26,7 +26,8 @@ pub const STEPS_ARE_RIGHT: Property<Leaderless> =
 /// a step that recovers registers.
 fn is_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
     let recovers = matches!(step.message(), Some((_, Message::Recovered { .. })));
-    let is_in_doubt = step.after.disk.synced.as_ref().is_some_and(|disk| disk.doubt.is_some());
+    let is_recovering =
+        step.after.disk.synced.as_ref().is_some_and(|disk| disk.recovering.is_some());
     // A lone replica has no peer from which it could recover, so a restore just loses data.
     let is_lone_crash = step.protocol.replicas == 1 && step.after.process.is_none();
     if is_lone_crash && step.after.disk.synced != step.before.disk.synced {
@@ -34,7 +35,7 @@ fn is_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
     }
     let stores =
         matches!(step.message(), Some((_, Message::Store { .. } | Message::Repair { .. })));
-    if step.protocol.steps_as_proved(&[]) && !recovers && (stores || !is_in_doubt) {
+    if step.protocol.steps_as_proved(&[]) && !recovers && (stores || !is_recovering) {
         Leaderless::theorem_allows(step)?;
     } else {
         results::are_right(step)?;

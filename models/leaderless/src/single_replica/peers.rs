@@ -280,7 +280,7 @@ impl Cast {
     /// Each other replica has one of the registers at all keys, or none, and sends them in one
     /// piece or key by key.
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
-        let Some(nonce) = replica.durable.doubt else { return };
+        let Some(nonce) = replica.durable.recovering else { return };
         let has_asked = replica.recovery.disregarding == self.others();
         for (from, register) in self.others().iter().zip(self.registers.iter().rev().cycle()) {
             sent.extend((1..=nonce).map(|nonce| (from, Message::Disregarded(nonce))));
@@ -351,7 +351,7 @@ impl Peers<Leaderless> for Cast {
         self.clients.inputs(sent, |client| replica.answered.get(&client).map(|last| last.request))
     }
 
-    /// A doubt and the start after it each count as a restart.
+    /// A recovery and the start after it each count as a restart.
     fn is_within_bounds(&self, replica: &Replica) -> bool {
         replica.durable.incarnation <= if self.parts.contains(&Part::Helpers) { 4 } else { 1 }
     }

@@ -191,7 +191,7 @@ impl Recovering for Certification {
         let copies: Vec<_> = copies.collect();
         copies.iter().all(|(id, copy)| {
             let (first, other) = copies[0];
-            expect_that(copy.doubt.is_none(), format_args!("{id} finishes its recovery"))
+            expect_that(copy.recovering.is_none(), format_args!("{id} finishes its recovery"))
                 && expect_that(
                     copy.exposed == other.exposed,
                     format_args!("{id} and {first} apply the same entries"),

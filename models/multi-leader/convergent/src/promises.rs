@@ -210,7 +210,7 @@ impl Recovering for Convergent {
 
     /// A recovering replica waits for all other replicas.
     fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
-        let is_trusted = |id| view.replica(id).is_some_and(|replica| !Self::is_in_doubt(replica));
+        let is_trusted = |id| view.replica(id).is_some_and(|replica| !Self::is_recovering(replica));
         replicas.len() == view.ids().count()
             || !replicas.is_empty() && replicas.iter().all(is_trusted)
     }

@@ -159,7 +159,7 @@ impl Recovering for HomeRegion {
     /// Any region may be the home of a key.
     fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
         let is_trusted =
-            |id| view.replica(id).is_some_and(|replica| replica.durable.doubt.is_none());
+            |id| view.replica(id).is_some_and(|replica| replica.durable.recovering.is_none());
         let takes_over = view.protocol().disaster == Disaster::TakeOver;
         replicas.len() == view.ids().count()
             || takes_over && !replicas.is_empty() && replicas.iter().all(is_trusted)

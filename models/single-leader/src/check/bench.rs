@@ -32,8 +32,10 @@ impl Invariants for SingleLeader {
 fn persistent(participant: &Participant) -> Option<PersistentState> {
     match participant {
         Participant::Replica(replica) | Participant::Witness(replica) => {
-            Some(match replica.doubt {
-                Some(nonce) => PersistentState::InDoubt { durable: replica.durable.clone(), nonce },
+            Some(match replica.recovering {
+                Some(nonce) => {
+                    PersistentState::Recovering { durable: replica.durable.clone(), nonce }
+                }
                 None => PersistentState::Replica(replica.durable.clone()),
             })
         }

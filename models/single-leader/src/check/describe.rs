@@ -16,7 +16,7 @@ pub(super) fn participant(policy: &SingleLeader, participant: &Participant) -> D
 
 pub(super) fn persistent(persistent: &PersistentState) -> Description {
     match persistent {
-        PersistentState::Replica(durable) | PersistentState::InDoubt { durable, .. } => {
+        PersistentState::Replica(durable) | PersistentState::Recovering { durable, .. } => {
             promises(durable).with_items("log", log(durable, LogPosition::ZERO))
         }
         PersistentState::Controller(kept) => registry(kept),
@@ -24,7 +24,7 @@ pub(super) fn persistent(persistent: &PersistentState) -> Description {
 }
 
 fn replica(policy: &SingleLeader, replica: &Replica) -> Description {
-    let doubt = if replica.doubt.is_some() { ", recovering" } else { "" };
+    let recovering = if replica.recovering.is_some() { ", recovering" } else { "" };
     let waits_for_all = matches!(policy.ack, AckRule::All | AckRule::InSync { .. });
     let in_sync = match &replica.role {
         Role::Leader(leader) if waits_for_all => Some(leader.in_sync),
@@ -32,7 +32,7 @@ fn replica(policy: &SingleLeader, replica: &Replica) -> Description {
     };
     let applied = replica.exposed.applied.position;
     Description::default()
-        .with("role", format!("{}{doubt}", role_name(&replica.role)))
+        .with("role", format!("{}{recovering}", role_name(&replica.role)))
         .and(promises(&replica.durable))
         .with_some("members", Some(replica.members).filter(|now| *now != policy.members))
         .with_some("in sync", in_sync)

@@ -48,11 +48,11 @@ pub fn quorums_intersect<P: Protocol<Durable = PersistentState>>(
                 None
             }
             Some(it) => {
-                voter(it).filter(|it| it.doubt.is_none()).map(|it| (&it.durable, it.leader))
+                voter(it).filter(|it| it.recovering.is_none()).map(|it| (&it.durable, it.leader))
             }
             None => match view.disk(id).written.as_deref() {
                 Some(PersistentState::Replica(durable)) => Some((durable, None)),
-                Some(PersistentState::Controller(_) | PersistentState::InDoubt { .. }) => None,
+                Some(PersistentState::Controller(_) | PersistentState::Recovering { .. }) => None,
                 None => Some((&empty, None)),
             },
         };

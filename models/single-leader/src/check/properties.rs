@@ -162,7 +162,7 @@ properties! { for SingleLeader;
             match (participant, view.disk(id).synced.as_deref()) {
                 (Participant::Replica(replica) | Participant::Witness(replica), Some(kept)) => {
                     kept.durable().is_some_and(|kept| is_kept(view, id, replica, kept))
-                        && kept.doubt() == replica.doubt
+                        && kept.recovering() == replica.recovering
                 }
                 (Participant::Controller(controller), Some(PersistentState::Controller(kept))) => {
                     *kept == controller.registry

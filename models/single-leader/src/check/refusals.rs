@@ -41,7 +41,7 @@ pub(super) fn told(
 /// Why a voter does not want a candidate whose log ends at `last`.
 fn unfit(voter: &Replica, last: LogId) -> Option<String> {
     let own = voter.durable.log.last_id();
-    if voter.doubt.is_some() {
+    if voter.recovering.is_some() {
         Some("it is recovering".to_owned())
     } else {
         (own > last).then(|| format!("its own last entry, {}, is later", marked(own)))

@@ -49,15 +49,15 @@ properties! { for SingleLeader;
         }
     );
 
-    /// A replica is in doubt whether its disk has forgotten something.
+    /// A replica is recovering, in case its disk has forgotten something.
     pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
-        replicas(view).any(|(_, replica)| replica.doubt.is_some())
+        replicas(view).any(|(_, replica)| replica.recovering.is_some())
     });
 
-    /// A replica that was in doubt takes part again.
+    /// A replica that was recovering takes part again.
     pub const A_DOUBT_ENDS = witness("a-doubt-ends", |view| {
         replicas(view).any(|(id, replica)| {
-            replica.doubt.is_none() && replica.exposed.answered(ClientId::of(id)).is_some()
+            replica.recovering.is_none() && replica.exposed.answered(ClientId::of(id)).is_some()
         })
     });
 

@@ -347,9 +347,8 @@ pub enum Truncation {
     Snapshot,
 }
 
-/// When a restarted replica assumes that its disk has lost data. It is then recovering (`doubt` in
-/// the code): it neither leads, votes nor answers reads until an entry is committed that was
-/// appended after the restart.
+/// When a restarted replica assumes that its disk has lost data. It is then recovering: it neither
+/// leads, votes nor answers reads until an entry is committed that was appended after the restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Rejoin {
     /// The replica never recovers. It assumes that its disk holds everything that was ever synced.

@@ -55,7 +55,7 @@ impl<L> StepContext<'_, L> {
         let exposed = &self.replica.exposed;
         let is_behind = self.policy.read == ReadRule::FollowerWithToken
             && request.token.0 > exposed.applied.position;
-        if is_behind || self.replica.doubt.is_some() {
+        if is_behind || self.replica.recovering.is_some() {
             return self.refuse(client, request.id, Refusal::Behind);
         }
         self.effects

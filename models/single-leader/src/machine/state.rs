@@ -38,7 +38,8 @@ pub enum PersistentState {
     /// The durable state of the controller, which is its record of the leader and the in-sync set.
     Controller(Registry),
     /// The durable state of a recovering replica, whose disk may have lost synced data.
-    InDoubt {
+    #[serde(rename = "InDoubt")]
+    Recovering {
         /// The state that is still on the disk.
         durable: Durable,
         /// The number that distinguishes this recovery from the replica's earlier ones.
@@ -51,7 +52,7 @@ impl PersistentState {
     #[must_use]
     pub const fn durable(&self) -> Option<&Durable> {
         match self {
-            Self::Replica(durable) | Self::InDoubt { durable, .. } => Some(durable),
+            Self::Replica(durable) | Self::Recovering { durable, .. } => Some(durable),
             Self::Controller(_) => None,
         }
     }
@@ -59,9 +60,9 @@ impl PersistentState {
     /// The number that identifies the replica's current recovery from data loss, or `None` if it is
     /// not recovering.
     #[must_use]
-    pub const fn doubt(&self) -> Option<u64> {
+    pub const fn recovering(&self) -> Option<u64> {
         match self {
-            Self::InDoubt { nonce, .. } => Some(*nonce),
+            Self::Recovering { nonce, .. } => Some(*nonce),
             Self::Replica(_) | Self::Controller(_) => None,
         }
     }
@@ -132,7 +133,7 @@ pub struct Replica {
     /// for a while. Only leases use it.
     pub promised_at: Timestamp,
     /// The nonce of the current recovery, or none if the replica is not recovering.
-    pub doubt: Option<u64>,
+    pub recovering: Option<u64>,
     /// Whether the replica is a follower, a candidate or the leader.
     pub role: Role,
 }

@@ -47,7 +47,7 @@ impl Protocol for SingleLeader {
         if self.controller() == Some(me) {
             let registry = match persistent {
                 Some(PersistentState::Controller(registry)) => registry.clone(),
-                Some(PersistentState::Replica(_) | PersistentState::InDoubt { .. }) | None => {
+                Some(PersistentState::Replica(_) | PersistentState::Recovering { .. }) | None => {
                     Registry::first(self)
                 }
             };
@@ -61,7 +61,7 @@ impl Protocol for SingleLeader {
         let durable = persistent.and_then(PersistentState::durable);
         let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
         let mut replica = Replica::from_durable(durable, now);
-        replica.doubt = persistent.and_then(PersistentState::doubt);
+        replica.recovering = persistent.and_then(PersistentState::recovering);
         let mut step = StepContext::new(self, me, now, &mut replica, effects);
         step.skip_impossible_recovery();
         match persistent {
@@ -81,7 +81,7 @@ impl Protocol for SingleLeader {
         is_short: bool,
         nonce: u64,
     ) -> Option<PersistentState> {
-        self.doubts(durable, is_short, nonce)
+        self.begin_recovery(durable, is_short, nonce)
     }
 
     fn synced(&self, durable: &PersistentState) -> Option<Message> {

@@ -174,8 +174,8 @@ impl<L> StepContext<'_, L> {
             }
             Persistence::Nothing => return,
         };
-        let durable = match self.replica.doubt {
-            Some(nonce) => PersistentState::InDoubt { durable: kept, nonce },
+        let durable = match self.replica.recovering {
+            Some(nonce) => PersistentState::Recovering { durable: kept, nonce },
             None => PersistentState::Replica(kept),
         };
         self.effects.persist = Some(Persist { durable, sync });

@@ -22,12 +22,12 @@ const fn rejoining(rejoin: Rejoin) -> SingleLeader {
     SingleLeader { rejoin, notice: Notice::AtOnce, ..MAJORITY }
 }
 
-const IN_DOUBT: SingleLeader = rejoining(Rejoin::InDoubt);
+const RECOVERING: SingleLeader = rejoining(Rejoin::InDoubt);
 
 /// The same where followers hear later what is committed.
-const IN_DOUBT_LATER: SingleLeader = SingleLeader { rejoin: Rejoin::InDoubt, ..MAJORITY };
+const RECOVERING_LATER: SingleLeader = SingleLeader { rejoin: Rejoin::InDoubt, ..MAJORITY };
 
-const FIVE_IN_DOUBT: SingleLeader =
+const FIVE_RECOVERING: SingleLeader =
     SingleLeader { rejoin: Rejoin::InDoubt, notice: Notice::AtOnce, ..SingleLeader::majority(5) };
 
 /// Replica 2 votes for replica 1, and the vote is delayed. Both forget that, and return.
@@ -74,7 +74,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
 
     "disk-returns-in-doubt"
         "Does an acknowledged write survive if a replica that finds its log too short neither votes nor acknowledges until a new entry is committed without it?"
-        IN_DOUBT, ONE_FORGETS, ONE_WRITE;
+        RECOVERING, ONE_FORGETS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_REPLICA_IS_IN_DOUBT,
             A_DOUBT_ENDS;
         holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, ONE_LEADER_PER_EPOCH,
@@ -82,46 +82,46 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
 
     "replica-votes-in-doubt"
         "Is it safe for a replica to vote after its disk has lost part of its log?"
-        without(Safeguard::NoVoteInDoubt, IN_DOUBT), ONE_FORGETS, ONE_WRITE;
+        without(Safeguard::NoVoteInDoubt, RECOVERING), ONE_FORGETS, ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11, STEPS_ARE_PROVED 5;
 
     "replica-in-doubt-misses-the-leader"
         "Does an acknowledged write survive if the replica whose disk has lost it suspects that the leader has failed?"
-        IN_DOUBT, ONE_FORGETS.suspected_by(&[2]), ONE_WRITE;
+        RECOVERING, ONE_FORGETS.suspected_by(&[2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "replica-acknowledges-in-doubt"
         "Is it safe for a replica to acknowledge new entries after its disk has lost part of its log?"
-        without(Safeguard::NoAckInDoubt, IN_DOUBT), ONE_FORGETS, ONE_WRITE;
+        without(Safeguard::NoAckInDoubt, RECOVERING), ONE_FORGETS, ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11, STEPS_ARE_PROVED 6;
 
     "doubt-ends-with-any-entry"
         "Is it safe for a replica that has lost part of its log to end its recovery as soon as any entry is committed?"
-        without(Safeguard::FreshEntryAwaited, IN_DOUBT_LATER), apart(&[(1, 0)]), WRITE_TWICE;
+        without(Safeguard::FreshEntryAwaited, RECOVERING_LATER), apart(&[(1, 0)]), WRITE_TWICE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 17, STEPS_ARE_PROVED 11;
 
     "doubt-ends-with-a-fresh-entry"
         "Do two acknowledged writes survive if a replica's recovery ends only with an entry that was appended after its return?"
-        IN_DOUBT_LATER, apart(&[(1, 0)]), WRITE_TWICE;
+        RECOVERING_LATER, apart(&[(1, 0)]), WRITE_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "reads-confirmed-without-doubt"
         "Are reads linearizable if a replica that has lost part of its log does not confirm the leader for reads?"
-        IN_DOUBT_LATER, apart(&[(0, 1), (1, 0)]), WRITE_AND_READ;
+        RECOVERING_LATER, apart(&[(0, 1), (1, 0)]), WRITE_AND_READ;
         reached A_READ_IS_ANSWERED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE, STEPS_ARE_PROVED;
 
     "reads-confirmed-in-doubt"
         "Are reads linearizable if a replica that has lost part of its log still confirms the leader for reads?"
-        without(Safeguard::NoConfirmationInDoubt, IN_DOUBT_LATER), apart(&[(0, 1), (1, 0)]),
+        without(Safeguard::NoConfirmationInDoubt, RECOVERING_LATER), apart(&[(0, 1), (1, 0)]),
         WRITE_AND_READ;
         reached A_READ_IS_ANSWERED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -129,7 +129,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
 
     "older-copy-looks-whole"
         "Does an acknowledged write survive if a disk is restored from an older copy and the replica cannot detect that?"
-        IN_DOUBT, ONE_FORGETS.unnoticed(), ONE_WRITE;
+        RECOVERING, ONE_FORGETS.unnoticed(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11,
@@ -137,7 +137,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
 
     "leader-notices-an-older-copy"
         "Does a follower that was restored from an older copy without detecting it get its entries back, if the leader reports what it had acknowledged?"
-        IN_DOUBT_LATER, LEADER_REMEMBERS, ONE_WRITE;
+        RECOVERING_LATER, LEADER_REMEMBERS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, REPLICAS_RECOVER;
 
@@ -164,19 +164,19 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
 
     "without-bound-answers"
         "Does an epoch have one leader if a delayed vote reaches its candidate after the disks of voter and candidate have both lost that election?"
-        FIVE_IN_DOUBT, TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;
+        FIVE_RECOVERING, TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;
         reached ANOTHER_REPLICA_LEADS;
         holds ONE_LEADER_PER_EPOCH, STEPS_ARE_PROVED;
 
     "vote-names-no-election"
         "Does an epoch have one leader after the same faults, if the candidate does not compare the incarnation in that vote?"
-        without(Safeguard::LostVotesUncounted, FIVE_IN_DOUBT), TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;
+        without(Safeguard::LostVotesUncounted, FIVE_RECOVERING), TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;
         reached ANOTHER_REPLICA_LEADS;
         violated ONE_LEADER_PER_EPOCH 17;
 
     "vote-ends-with-its-connection"
         "Does an epoch have one leader if a candidate's restart closes the connection that carries a vote which the voter's disk has lost?"
-        FIVE_IN_DOUBT, TWO_STAND.in_order(), A_VOTE_IS_FORGOTTEN;
+        FIVE_RECOVERING, TWO_STAND.in_order(), A_VOTE_IS_FORGOTTEN;
         reached ANOTHER_REPLICA_LEADS;
         holds ONE_LEADER_PER_EPOCH, LEADERS_ARE_COMPLETE, STEPS_ARE_PROVED;
 
@@ -198,7 +198,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
 
     "one-in-doubt-and-one-down"
         "Are writes acknowledged while one of three replicas is recovering from a loss of data, and another is down?"
-        IN_DOUBT_LATER, CALM.with_older_copies(1).sparing(&[0]).with_down(&[1]).repeating(), ONE_WRITE;
+        RECOVERING_LATER, CALM.with_older_copies(1).sparing(&[0]).with_down(&[1]).repeating(), ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         unreachable A_DOUBT_ENDS;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -174,8 +174,8 @@ fn follower(name: &str) -> Option<Case> {
     Some(case.with_faults(|it| never_suspecting(it).with_older_copies(returns as u8)))
 }
 
-/// A replica that votes and stands: among fixed members, in doubt, while members change, and during
-/// a joint change.
+/// A replica that votes and stands: among fixed members, recovering, while members change, and
+/// during a joint change.
 fn voters() -> Vec<Case> {
     let rivals = |ids: &[u8]| Rivals(ReplicaSet::of(ids));
     let voter = |name: &str, policy, history, parts: &[_]| {

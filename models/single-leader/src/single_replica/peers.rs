@@ -32,7 +32,7 @@ pub enum Part {
     Voters,
     /// Once it leads, the others acknowledge and confirm, and a later leader may depose it.
     Followers,
-    /// The first follower also rejects entries, restarts, and is in doubt.
+    /// The first follower also rejects entries, restarts, and is recovering.
     Straggler,
     /// Voters and followers answer in any order. Otherwise none is ahead of one with a lower id:
     /// they are alike.
@@ -316,7 +316,7 @@ impl Cast {
     }
 }
 
-/// The first follower cannot continue, also after a restart, or answers in doubt.
+/// The first follower cannot continue, also after a restart, or answers recovering.
 fn straggler(replica: &Replica, leader: &Leader, sent: &mut Sent) {
     let Some((&from, &Progress { incarnation: known, .. })) = leader.followers.first_key_value()
     else {

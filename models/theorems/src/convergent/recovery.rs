@@ -30,7 +30,7 @@ state! {
         /// {update} is on its way from {sender} to {receiver}
         sent(sender: Replica, receiver: Replica, update: Update),
         /// {replica} is recovering
-        doubts(replica: Replica),
+        recovering(replica: Replica),
         /// {replica} has answered the recovering replica
         answered(replica: Replica),
         /// the answer of {replica} has {update}
@@ -70,7 +70,7 @@ fn replication(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
         action("update: {0} makes {1}", |(n, u)| Step {
             when: maker(u).is(n)
                 & !s.has(n, u)
-                & safeguards.demand("lost-updates-recovered", !s.doubts(n)),
+                & safeguards.demand("lost-updates-recovered", !s.recovering(n)),
             then: Merging {
                 has: s.has.with((n, u)),
                 reused: s.reused.or(|v| v.is(u) & exists(|m| s.has(m, u))),
@@ -95,23 +95,23 @@ fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
     vec![
         // An older copy is a blank disk that receives again what it had.
         action("forget: {0} loses its disk, and starts to recover", |n| Step {
-            when: safeguards.demand("one-doubt-at-a-time", all_others(n, &|m| !s.doubts(m))),
+            when: safeguards.demand("one-doubt-at-a-time", all_others(n, &|m| !s.recovering(m))),
             then: Merging {
                 has: s.has.and(|(m, _)| !m.is(n)),
                 sent: s.sent.clone(),
                 reused: s.reused.clone(),
-                doubts: s.doubts.with(n),
+                recovering: s.recovering.with(n),
                 survived: none.survived.or(|u| exists(|m: Replica| !m.is(n) & s.has(m, u))),
                 ..none.clone()
             },
         }),
         action("recall: the disk of {0} still has {1}", |(n, u)| Step {
-            when: s.doubts(n) & (maker(u).is(n) | s.has(maker(u), u)),
+            when: s.recovering(n) & (maker(u).is(n) | s.has(maker(u), u)),
             then: Merging { has: s.has.with((n, u)), ..s.clone() },
         }),
         // From then on it drops what the earlier start has sent.
         action("answer: {0} answers {1} with its state", |(n, r)| Step {
-            when: s.doubts(r) & !r.is(n) & !s.answered(n),
+            when: s.recovering(r) & !r.is(n) & !s.answered(n),
             then: Merging {
                 sent: s.sent.and(|(from, to, _)| !from.is(r) | !to.is(n)),
                 answered: s.answered.with(n),
@@ -120,7 +120,7 @@ fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
             },
         }),
         action("merge: {0} merges the state that {1} answered with", |(n, m)| Step {
-            when: s.doubts(n) & s.answered(m),
+            when: s.recovering(n) & s.answered(m),
             then: Merging {
                 has: s.has.or(|(other, u)| other.is(n) & s.told(m, u)),
                 merged: s.merged.with(m),
@@ -129,7 +129,7 @@ fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
         }),
         // The shared state may have more, as other messages may.
         action("take: {0} merges the state that {1} shares", |(n, r)| Step {
-            when: s.doubts(r) & all_others(r, &|m| s.merged(m)),
+            when: s.recovering(r) & all_others(r, &|m| s.merged(m)),
             then: Merging {
                 has: s.has.or(|(other, u)| other.is(n) & exists(|m| s.told(m, u))),
                 took: s.took.with(n),
@@ -137,8 +137,8 @@ fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
             },
         }),
         action("rejoin: {0} finishes its recovery", |n| Step {
-            when: s.doubts(n) & all_others(n, &|m| s.merged(m) & s.took(m)),
-            then: Merging { doubts: s.doubts.and(|m| !m.is(n)), ..s.clone() },
+            when: s.recovering(n) & all_others(n, &|m| s.merged(m) & s.took(m)),
+            then: Merging { recovering: s.recovering.and(|m| !m.is(n)), ..s.clone() },
         }),
     ]
 }
@@ -150,35 +150,38 @@ fn statements(s: &Merging) -> Statements {
     vec![
         (
             "once no replica is recovering, every replica has every update that survived the last loss of a disk",
-            forall(|(n, u)| implies(s.survived(u), s.has(n, u) | exists(|r| s.doubts(r)))),
+            forall(|(n, u)| implies(s.survived(u), s.has(n, u) | exists(|r| s.recovering(r)))),
         ),
         ("the id of a kept update is never reused", forall(|u| !s.reused(u))),
         (
             "a replica that is not recovering has each of its own updates that exists anywhere",
             forall(|(n, m, u)| {
                 let is_there = s.has(n, u) | s.sent(n, m, u) | s.told(n, u);
-                implies(is_there, s.has(maker(u), u) | s.doubts(maker(u)))
+                implies(is_there, s.has(maker(u), u) | s.recovering(maker(u)))
             }),
         ),
         (
             "at most one replica is recovering",
-            forall(|(n, m)| implies(s.doubts(n) & s.doubts(m), n.is(m))),
+            forall(|(n, m)| implies(s.recovering(n) & s.recovering(m), n.is(m))),
         ),
         (
             "every update that survived the loss of a disk is or will be in an answer to the recovering replica",
-            forall(|(r, u)| implies(s.doubts(r) & s.survived(u), is_due(r, u))),
+            forall(|(r, u)| implies(s.recovering(r) & s.survived(u), is_due(r, u))),
         ),
         (
             "if any replica has an update that the recovering replica made, the recovering replica has it or will get it in an answer",
             forall(|u| {
                 let (r, is_held) = (maker(u), exists(|n| s.has(n, u)));
-                implies(s.doubts(r) & is_held, s.has(r, u) | is_due(r, u))
+                implies(s.recovering(r) & is_held, s.has(r, u) | is_due(r, u))
             }),
         ),
         (
             "a sender has every update that it sent, unless it is recovering and the receiver has not answered it yet",
             forall(|(n, m, u)| {
-                implies(s.sent(n, m, u), !n.is(m) & (s.has(n, u) | s.doubts(n) & !s.answered(m)))
+                implies(
+                    s.sent(n, m, u),
+                    !n.is(m) & (s.has(n, u) | s.recovering(n) & !s.answered(m)),
+                )
             }),
         ),
         (
@@ -187,7 +190,7 @@ fn statements(s: &Merging) -> Statements {
                 let is_merged = implies(s.merged(m), s.has(r, u));
                 let is_shared = implies(s.took(n), s.has(n, u));
                 implies(
-                    s.doubts(r) & s.told(m, u),
+                    s.recovering(r) & s.told(m, u),
                     s.answered(m) & s.has(m, u) & is_merged & is_shared,
                 )
             }),
@@ -197,7 +200,7 @@ fn statements(s: &Merging) -> Statements {
             forall(|(r, n, m)| {
                 implies(s.merged(m), s.answered(m))
                     & implies(
-                        s.doubts(r),
+                        s.recovering(r),
                         !s.answered(r) & implies(s.took(n), m.is(r) | s.merged(m)),
                     )
             }),

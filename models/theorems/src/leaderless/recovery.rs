@@ -20,7 +20,7 @@ state! {
         /// {version} was acknowledged, as stored by {quorum}
         acknowledged(version: Version, quorum: WriteQuorum),
         /// {replica} is recovering
-        doubts(replica: Replica),
+        recovering(replica: Replica),
         /// {coordinator} disregards what the recovering replica has said before
         disregards(coordinator: Replica),
         /// {replica} has answered the recovering replica
@@ -73,18 +73,18 @@ fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
         |n, holds: &dyn Fn(Replica) -> Formula| forall(|m: Replica| m.is(n) | holds(m));
     vec![
         action("forget: {0} loses its disk, and doubts", |n| Step {
-            when: safeguards.demand("one-doubt-at-a-time", all_others(n, &|m| !s.doubts(m))),
+            when: safeguards.demand("one-doubt-at-a-time", all_others(n, &|m| !s.recovering(m))),
             then: Recovering {
                 holds: s.holds.and(|(m, _)| !m.is(n)),
                 counts: s.counts.and(|(c, _, _)| !c.is(n)),
                 acknowledged: s.acknowledged.clone(),
-                doubts: s.doubts.with(n),
+                recovering: s.recovering.with(n),
                 ..Recovering::empty()
             },
         }),
         // From then on it drops what the earlier start has sent.
         action("disregard: {0} no longer counts on {1}", |(c, r)| Step {
-            when: s.doubts(r),
+            when: s.recovering(r),
             then: Recovering {
                 counts: s.counts.and(|(other, n, _)| !other.is(c) | !n.is(r)),
                 disregards: s.disregards.with(c),
@@ -92,7 +92,7 @@ fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
             },
         }),
         action("answer: {0} answers {1} with what it holds", |(n, r)| Step {
-            when: s.doubts(r)
+            when: s.recovering(r)
                 & !s.answered(n)
                 & safeguards.demand("promises-disregarded", all_others(r, &|c| s.disregards(c))),
             then: Recovering {
@@ -102,12 +102,12 @@ fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
             },
         }),
         action("rejoin: {0} holds the answers, and ends its doubt", |n| Step {
-            when: s.doubts(n)
+            when: s.recovering(n)
                 & all_others(n, &|m| s.disregards(m))
                 & safeguards.demand("lost-registers-recovered", all_others(n, &|m| s.answered(m))),
             then: Recovering {
                 holds: s.holds.or(|(other, v)| other.is(n) & exists(|m| s.told(m, v))),
-                doubts: s.doubts.and(|m| !m.is(n)),
+                recovering: s.recovering.and(|m| !m.is(n)),
                 ..s.clone()
             },
         }),
@@ -119,30 +119,30 @@ fn statements(s: &Recovering) -> Statements {
         (
             "each replica in the quorum of an acknowledged write has that write, or is recovering",
             forall(|(v, q, n)| {
-                implies(s.acknowledged(v, q) & stores(n, q), s.holds(n, v) | s.doubts(n))
+                implies(s.acknowledged(v, q) & stores(n, q), s.holds(n, v) | s.recovering(n))
             }),
         ),
         (
             "at most one replica is recovering",
-            forall(|(n, m)| implies(s.doubts(n) & s.doubts(m), n.is(m))),
+            forall(|(n, m)| implies(s.recovering(n) & s.recovering(m), n.is(m))),
         ),
         (
             "a coordinator counts a replica only if it has the write, or if the coordinator has not yet heard that it is recovering",
             forall(|(c, n, v)| {
                 implies(
                     s.counts(c, n, v),
-                    s.holds(n, v) | s.doubts(n) & !s.disregards(c) & !c.is(n),
+                    s.holds(n, v) | s.recovering(n) & !s.disregards(c) & !c.is(n),
                 )
             }),
         ),
         (
             "replicas answer once all coordinators disregard the earlier acknowledgements of the recovering replica",
-            forall(|(r, n, c)| implies(s.doubts(r) & s.answered(n), r.is(c) | s.disregards(c))),
+            forall(|(r, n, c)| implies(s.recovering(r) & s.answered(n), r.is(c) | s.disregards(c))),
         ),
         (
             "the answers of its quorum contain each acknowledged write that a recovering replica lacks",
             forall(|(v, q, r, n)| {
-                let lacks = s.acknowledged(v, q) & stores(r, q) & s.doubts(r) & !s.holds(r, v);
+                let lacks = s.acknowledged(v, q) & stores(r, q) & s.recovering(r) & !s.holds(r, v);
                 implies(lacks & stores(n, q) & !n.is(r) & s.answered(n), s.told(n, v))
             }),
         ),

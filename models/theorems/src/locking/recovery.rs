@@ -32,7 +32,7 @@ state! {
         /// replicas may drop {transaction}
         released(transaction: Transaction),
         /// {replica} is recovering, with {nonce}
-        doubts(replica: Replica, nonce: Nonce),
+        recovering(replica: Replica, nonce: Nonce),
         /// {nonce} was drawn
         drawn(nonce: Nonce),
         /// {coordinator} has aborted its open transactions for {nonce}
@@ -64,8 +64,8 @@ pub const LOCKING_RECOVERY: Theorem = Theorem {
 type Action = holdfast_prove::protocol::Action<Recovering>;
 
 impl Recovering {
-    fn is_in_doubt(&self, replica: Replica) -> Formula {
-        exists(|k| self.doubts(replica, k))
+    fn is_recovering(&self, replica: Replica) -> Formula {
+        exists(|k| self.recovering(replica, k))
     }
 
     /// The open transactions of `replica` are aborted.
@@ -75,7 +75,7 @@ impl Recovering {
 }
 
 fn transactions(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
-    let takes_part = |n| safeguards.demand("lost-promises-recovered", !s.is_in_doubt(n));
+    let takes_part = |n| safeguards.demand("lost-promises-recovered", !s.is_recovering(n));
     vec![
         action("start: there is no transaction", |()| Step {
             when: TRUE,
@@ -129,7 +129,7 @@ fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
                 then: Recovering {
                     holds: s.holds.and(|(m, _)| !m.is(n)),
                     kept: s.kept.and(|t| !coordinator(t).is(n)),
-                    doubts: s.doubts.and(|(m, _)| !m.is(n)).with((n, k)),
+                    recovering: s.recovering.and(|(m, _)| !m.is(n)).with((n, k)),
                     drawn: s.drawn.with(k),
                     disregarded: s.disregarded.with((n, k)),
                     ..s.closed(n)
@@ -146,7 +146,7 @@ fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
         action("answer: {0} answers the recovery {1} with its state", |(n, k)| Step {
             when: s.drawn(k)
                 & !s.answered(n, k)
-                & safeguards.demand("doubted-states-ignored", !s.is_in_doubt(n))
+                & safeguards.demand("doubted-states-ignored", !s.is_recovering(n))
                 & safeguards.demand("promises-disregarded", forall(|c| s.disregarded(c, k))),
             then: Recovering {
                 answered: s.answered.with((n, k)),
@@ -160,11 +160,11 @@ fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
                 let all_have =
                     |t| forall(move |other| implies(s.answered(other, k), s.told(other, k, t)));
                 Step {
-                    when: s.doubts(n, k) & s.answered(m, k),
+                    when: s.recovering(n, k) & s.answered(m, k),
                     then: Recovering {
                         holds: s.holds.or(|(other, t)| other.is(n) & s.told(m, k, t)),
                         kept: s.kept.or(|t| coordinator(t).is(n) & all_have(t)),
-                        doubts: s.doubts.and(|(other, _)| !other.is(n)),
+                        recovering: s.recovering.and(|(other, _)| !other.is(n)),
                         ..s.clone()
                     },
                 }
@@ -177,26 +177,29 @@ fn statements(s: &Recovering) -> Statements {
     vec![
         (
             "a replica has each acknowledged transaction, or is recovering",
-            forall(|(n, t)| implies(s.committed(t), s.holds(n, t) | s.is_in_doubt(n))),
+            forall(|(n, t)| implies(s.committed(t), s.holds(n, t) | s.is_recovering(n))),
         ),
         (
             "the coordinator of a committed transaction has a record of it or is recovering, and no replica drops it",
             forall(|t| {
-                let is_known = s.kept(t) | s.is_in_doubt(coordinator(t));
+                let is_known = s.kept(t) | s.is_recovering(coordinator(t));
                 implies(s.committed(t), is_known & !s.released(t) & !s.open(t))
             }),
         ),
         (
             "a replica keeps its vote for an open transaction, unless it is recovering and the coordinator has not yet heard of that",
             forall(|(n, t, k)| {
-                let is_unheard = implies(s.doubts(n, k), !s.disregarded(coordinator(t), k));
-                implies(s.open(t) & s.voted(n, t), (s.holds(n, t) | s.is_in_doubt(n)) & is_unheard)
+                let is_unheard = implies(s.recovering(n, k), !s.disregarded(coordinator(t), k));
+                implies(
+                    s.open(t) & s.voted(n, t),
+                    (s.holds(n, t) | s.is_recovering(n)) & is_unheard,
+                )
             }),
         ),
         (
             "an answer to a recovering replica contains each acknowledged transaction",
             forall(|(r, k, n, t)| {
-                implies(s.doubts(r, k) & s.answered(n, k) & s.committed(t), s.told(n, k, t))
+                implies(s.recovering(r, k) & s.answered(n, k) & s.committed(t), s.told(n, k, t))
             }),
         ),
         (
@@ -207,12 +210,12 @@ fn statements(s: &Recovering) -> Statements {
             "messages are about transactions that have begun, and nonces that were drawn",
             forall(|(n, t, k)| {
                 implies(s.voted(n, t) | s.released(t) | s.committed(t) | s.open(t), s.named(t))
-                    & implies(s.doubts(n, k) | s.disregarded(n, k), s.drawn(k))
+                    & implies(s.recovering(n, k) | s.disregarded(n, k), s.drawn(k))
             }),
         ),
         (
             "a transaction is open only if its coordinator is not recovering and has not released it",
-            forall(|t| implies(s.open(t), !s.released(t) & !s.is_in_doubt(coordinator(t)))),
+            forall(|t| implies(s.open(t), !s.released(t) & !s.is_recovering(coordinator(t)))),
         ),
     ]
 }

@@ -86,7 +86,7 @@ struct Chunk {
 struct Worker<'a> {
     expander: Expander<'a>,
     stripper: Stripper<'a>,
-    doubt: Option<ThreadAudit<'a>>,
+    audit: Option<ThreadAudit<'a>>,
     judged: Cache<u32>,
 }
 
@@ -97,7 +97,7 @@ impl<'a> Fixpoint<'a> {
         let worker = |_| Worker {
             expander: Expander::merging(parts, judges),
             stripper: Stripper::new(model),
-            doubt: symmetry.map(|symmetry| ThreadAudit::new(parts, judges, symmetry)),
+            audit: symmetry.map(|symmetry| ThreadAudit::new(parts, judges, symmetry)),
             judged: Cache::new(1 << 14),
         };
         let mut fixpoint = Self {
@@ -313,11 +313,11 @@ impl Worker<'_> {
         let mut judged = Vec::with_capacity(due.len());
         for ((core, row), state) in due.iter().zip(rows.chunks_exact(columns)).zip(states) {
             // A core gains steps with its messages, so they are tested at each expansion.
-            if let Some((representatives, doubt)) =
-                self.stripper.representatives.as_mut().zip(self.doubt.as_mut())
-                && (!fixpoint.marks[*core as usize].is_judged || doubt.has_asymmetric_step(row))
+            if let Some((representatives, audit)) =
+                self.stripper.representatives.as_mut().zip(self.audit.as_mut())
+                && (!fixpoint.marks[*core as usize].is_judged || audit.has_asymmetric_step(row))
             {
-                has_failed |= doubt.find(*core as usize, row, representatives).is_some();
+                has_failed |= audit.find(*core as usize, row, representatives).is_some();
             }
             judged.push((!fixpoint.marks[*core as usize].is_judged).then(|| {
                 let state = Expanded { is_quiescent: false, ..state };

@@ -93,8 +93,8 @@ impl<'a> Worker<'a> {
         let mut still_open = open;
         let rows = self.rows.chunks_exact(self.parts.columns());
         for ((state, row), expanded) in states.zip(rows).zip(&self.expanded) {
-            if let Some((representatives, doubt)) = &mut self.symmetry
-                && let Some(wrong) = doubt.find(state, row, representatives)
+            if let Some((representatives, audit)) = &mut self.symmetry
+                && let Some(wrong) = audit.find(state, row, representatives)
             {
                 findings.misjudged.get_or_insert((state, NO_PROPERTY, wrong));
             }

@@ -258,7 +258,8 @@ fn promises(
             // The next read misses what was lost.
             (None, Some(kept)) if kept.starts_with("[no]") => kept.clone(),
             (None, _)
-                if names.iter().all(|name| decision.holds(name)) && chosen.doubts().is_empty() =>
+                if names.iter().all(|name| decision.holds(name))
+                    && chosen.uncertainties().is_empty() =>
             {
                 let proviso = chosen.conditions().filter(|_| cells.is_empty());
                 proviso.map_or_else(|| "yes".to_owned(), |proviso| format!("yes, {proviso}"))

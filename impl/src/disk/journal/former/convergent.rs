@@ -32,7 +32,7 @@ pub(in crate::disk::journal) struct State {
     answered: Map<ClientId, Answered>,
     events: Map<Dot, Event>,
     #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    recovering: Option<u64>,
 }
 
 #[derive(Deserialize)]
@@ -46,7 +46,7 @@ pub(in crate::disk::journal) struct Change {
     answered: Entries<ClientId, Answered>,
     events: Entries<Dot, Event>,
     #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    recovering: Option<u64>,
 }
 
 #[derive(Clone, Deserialize)]
@@ -77,7 +77,7 @@ impl From<Cell> for convergent::Cell {
 
 impl From<State> for Durable {
     fn from(former: State) -> Self {
-        let State { taken, time, delivered, seen, cells, removed, answered, events, doubt } =
+        let State { taken, time, delivered, seen, cells, removed, answered, events, recovering } =
             former;
         Self {
             taken,
@@ -90,14 +90,14 @@ impl From<State> for Durable {
             cells: cells.iter().map(|(key, cell)| (key.clone(), cell.clone().into())).collect(),
             incarnations: BTreeSet::new(),
             generations: Generations::default(),
-            doubt: doubt.map(Attempt::first),
+            recovering: recovering.map(Attempt::first),
         }
     }
 }
 
 impl From<Change> for CellsChange {
     fn from(former: Change) -> Self {
-        let Change { taken, time, delivered, seen, cells, removed, answered, events, doubt } =
+        let Change { taken, time, delivered, seen, cells, removed, answered, events, recovering } =
             former;
         let cells = cells.into_iter().map(|(key, it)| (key, it.map(CellDifference::converted)));
         Self {
@@ -111,7 +111,7 @@ impl From<Change> for CellsChange {
             cells: cells.collect(),
             incarnations: None,
             generations: None,
-            doubt: doubt.map(Attempt::first),
+            recovering: recovering.map(Attempt::first),
         }
     }
 }

@@ -23,7 +23,7 @@ pub(in crate::disk::journal) struct State {
     answered: Map<ClientId, Answered>,
     entries: Map<u64, Entry>,
     #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    recovering: Option<u64>,
 }
 
 #[derive(Deserialize)]
@@ -35,12 +35,12 @@ pub(in crate::disk::journal) struct Change {
     answered: Entries<ClientId, Answered>,
     entries: Entries<u64, Entry>,
     #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    recovering: Option<u64>,
 }
 
 impl From<State> for Durable {
     fn from(former: State) -> Self {
-        let State { time, applied, closed, records, answered, entries, doubt } = former;
+        let State { time, applied, closed, records, answered, entries, recovering } = former;
         Self {
             time,
             applied,
@@ -49,14 +49,14 @@ impl From<State> for Durable {
             answered,
             entries,
             generations: Generations::default(),
-            doubt: doubt.map(Attempt::first),
+            recovering: recovering.map(Attempt::first),
         }
     }
 }
 
 impl From<Change> for RegionChange {
     fn from(former: Change) -> Self {
-        let Change { time, applied, closed, records, answered, entries, doubt } = former;
+        let Change { time, applied, closed, records, answered, entries, recovering } = former;
         Self {
             time,
             applied,
@@ -65,7 +65,7 @@ impl From<Change> for RegionChange {
             answered,
             entries,
             generations: None,
-            doubt: doubt.map(Attempt::first),
+            recovering: recovering.map(Attempt::first),
         }
     }
 }

@@ -19,7 +19,7 @@ pub(in crate::disk::journal) struct State {
     homes: Homes,
     unsettled: Option<ReplicaSet>,
     #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    recovering: Option<u64>,
 }
 
 #[derive(Deserialize)]
@@ -33,7 +33,7 @@ pub(in crate::disk::journal) struct Change {
     homes: Homes,
     unsettled: Option<ReplicaSet>,
     #[serde(deserialize_with = "last_field")]
-    doubt: Option<u64>,
+    recovering: Option<u64>,
 }
 
 impl From<State> for Durable {
@@ -47,7 +47,7 @@ impl From<State> for Durable {
             incarnation,
             homes,
             unsettled,
-            doubt,
+            recovering,
         } = former;
         Self {
             registers,
@@ -58,7 +58,7 @@ impl From<State> for Durable {
             incarnation,
             homes,
             unsettled,
-            doubt,
+            recovering,
             dot_base: 0,
         }
     }
@@ -75,7 +75,7 @@ impl From<Change> for RegistersChange {
             incarnation,
             homes,
             unsettled,
-            doubt,
+            recovering,
         } = former;
         Self {
             registers,
@@ -86,7 +86,7 @@ impl From<Change> for RegistersChange {
             incarnation,
             homes,
             unsettled,
-            doubt,
+            recovering,
             dot_base: 0,
         }
     }

@@ -15,11 +15,11 @@ impl Actions<'_, '_> {
         if step.input_key() != Some(self.key) {
             return;
         }
-        // The theorems leave recovery out: a replica in doubt only stores.
-        let is_in_doubt = step.was.disk.is_some_and(|disk| disk.doubt.is_some());
+        // The theorems leave recovery out: a recovering replica only stores.
+        let is_recovering = step.was.disk.is_some_and(|disk| disk.recovering.is_some());
         if let Some(Input::Request { from, request }) = handled.input {
             let author = Author { client: *from, request: request.id };
-            if !step.begins(author) && !is_in_doubt {
+            if !step.begins(author) && !is_recovering {
                 let request = self.things.request(step.attempt(author));
                 self.things.omit("ask", &[request]);
             }
@@ -27,7 +27,7 @@ impl Actions<'_, '_> {
         let Some((from, message)) = step.heard else { return };
         let is_answered = handled.sent_to(from).next().is_some();
         match message {
-            Message::Ask { tag, .. } if !is_answered && !is_in_doubt => {
+            Message::Ask { tag, .. } if !is_answered && !is_recovering => {
                 let request = self.things.request(Attempt::of(from, *tag));
                 let version = self.things.version(step.was.held(self.key));
                 self.things.omit("answer", &[request, version]);

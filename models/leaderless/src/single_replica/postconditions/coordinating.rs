@@ -61,11 +61,10 @@ impl Postconditions<'_> {
     pub(super) fn coordinates(&self) -> Verdict {
         if let Some(Input::Request { from, request }) = self.step.input {
             let author = Author { client: *from, request: request.id };
-            let last = self
-                .was
-                .answered
-                .get(from)
-                .filter(|last| last.request >= request.id && self.was.durable.doubt.is_none());
+            let last =
+                self.was.answered.get(from).filter(|last| {
+                    last.request >= request.id && self.was.durable.recovering.is_none()
+                });
             let (reply, waits) =
                 (self.step.reply_to(*from, request.id), self.is.pending.contains_key(&author));
             let is_right = match last {

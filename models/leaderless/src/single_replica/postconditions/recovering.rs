@@ -8,9 +8,10 @@ use holdfast_contract::vocabulary::{Key, Outcome, Refusal, ReplicaId, Version};
 use super::{Postconditions, Verdict, held};
 use crate::{Deletion, Leaderless, Message, Piece, Timer};
 
-/// A replica that starts in doubt begins its recovery.
+/// A replica that starts recovering begins its recovery.
 pub(super) fn starts(step: &Handled<'_, Leaderless>) -> Verdict {
-    let Some(nonce) = step.after.process.as_ref().and_then(|it| it.replica.durable.doubt) else {
+    let Some(nonce) = step.after.process.as_ref().and_then(|it| it.replica.durable.recovering)
+    else {
         return Ok(());
     };
     let tells = step.tells(step.others().iter(), &Message::Disregard(nonce));
@@ -33,7 +34,7 @@ impl Postconditions<'_> {
             Some((from, Message::Recover { nonce, after })) => self.helps(from, *nonce, after)?,
             Some(_) | None => {}
         }
-        let Some(nonce) = self.was.durable.doubt else { return Ok(()) };
+        let Some(nonce) = self.was.durable.recovering else { return Ok(()) };
         let (was, is, others) = (&self.was.recovery, &self.is.recovery, self.step.others());
         match self.step.input {
             Some(Input::Message {
@@ -57,7 +58,10 @@ impl Postconditions<'_> {
                     .eq([&Outcome::Refused(Refusal::Behind)]);
                 demand(refuses, "refuse requests while recovering")?;
             }
-            _ => demand(was == is && self.is.durable.doubt == Some(nonce), "remain in recovery")?,
+            _ => demand(
+                was == is && self.is.durable.recovering == Some(nonce),
+                "remain in recovery",
+            )?,
         }
         let (question, silent) = if is.disregarding == others {
             (
@@ -69,7 +73,7 @@ impl Postconditions<'_> {
         };
         let is_new =
             was.after != is.after || was.disregarding != others && is.disregarding == others;
-        let is_due = self.is.durable.doubt.is_some()
+        let is_due = self.is.durable.recovering.is_some()
             && (is_new || matches!(self.step.input, Some(Input::Timeout(Timer::Resend))));
         let asks_early = is.disregarding != others
             && self.step.sent.iter().any(|(_, it)| matches!(it, Message::Recover { .. }));
@@ -108,7 +112,7 @@ impl Postconditions<'_> {
         demand(is_whole, "send its registers and ballots in a range")
     }
 
-    /// It holds a range once all others have sent it, and ends its doubt with the last.
+    /// It holds a range once all others have sent it, and ends its recovery with the last.
     fn takes(&self, from: ReplicaId, piece: &Piece, promised: &[(Key, Version)]) -> Verdict {
         let rank = |it: &Version| (it.time, it.tick, it.origin);
         let mut ballots = promised.iter();
@@ -119,7 +123,7 @@ impl Postconditions<'_> {
         pieces.insert(from, piece.clone());
         if pieces.len() < self.step.others().len() {
             return demand(
-                is.recovery.pieces == pieces && is.durable.doubt.is_some(),
+                is.recovery.pieces == pieces && is.durable.recovering.is_some(),
                 "wait for all other replicas",
             );
         }
@@ -136,7 +140,7 @@ impl Postconditions<'_> {
         demand(is_held, "hold what the others hold")?;
         let goes_on = is.recovery.after.as_ref() == last && is.recovery.pieces.is_empty();
         demand(
-            goes_on && is.durable.doubt.is_some() == last.is_some(),
+            goes_on && is.durable.recovering.is_some() == last.is_some(),
             "finish its recovery exactly with the last range of keys",
         )
     }

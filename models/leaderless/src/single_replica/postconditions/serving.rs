@@ -32,7 +32,7 @@ impl Postconditions<'_> {
             | Message::Compare { .. }
             | Message::Summary { .. }
             | Message::Fetch { .. }
-                if self.was.durable.doubt.is_some() =>
+                if self.was.durable.recovering.is_some() =>
             {
                 demand(
                     self.step.sent.is_empty() && self.was == self.is,

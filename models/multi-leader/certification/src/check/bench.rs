@@ -9,8 +9,8 @@ use crate::{Certification, Timer};
 impl Invariants for Certification {
     fn check(bench: &Bench<Self>, _: &Effects<Self>) {
         if let Some(copy) = bench.copy() {
-            let known = match copy.doubt {
-                Some(nonce) => PersistentState::InDoubt { durable: copy.durable.clone(), nonce },
+            let known = match copy.recovering {
+                Some(nonce) => PersistentState::Recovering { durable: copy.durable.clone(), nonce },
                 None => PersistentState::Replica(copy.durable.clone()),
             };
             assert_eq!(bench.disk, Some(known), "the durable state is persisted");

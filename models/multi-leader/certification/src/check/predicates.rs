@@ -26,7 +26,9 @@ pub(crate) fn memories<'a>(view: &Moment<'a>) -> impl Iterator<Item = &'a Durabl
 pub(crate) fn is_kept(view: &Moment<'_>, id: ReplicaId, replica: &Replica) -> bool {
     let kept = view.disk(id).synced.as_deref();
     replica.copy().is_none_or(|copy| {
-        kept.is_some_and(|kept| kept.durable() == Some(&copy.durable) && kept.doubt() == copy.doubt)
+        kept.is_some_and(|kept| {
+            kept.durable() == Some(&copy.durable) && kept.recovering() == copy.recovering
+        })
     })
 }
 

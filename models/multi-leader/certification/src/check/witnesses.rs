@@ -28,7 +28,7 @@ properties! { for Certification;
 
     /// A replica is recovering, because its disk may have lost synced data.
     pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
-        view.running().any(|(_, replica)| replica.copy().is_some_and(|copy| copy.doubt.is_some()))
+        view.running().any(|(_, replica)| replica.copy().is_some_and(|copy| copy.recovering.is_some()))
     });
 
     /// A part of the log was replaced by a snapshot.

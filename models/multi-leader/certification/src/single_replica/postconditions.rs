@@ -182,7 +182,7 @@ impl Postconditions<'_> {
         });
         demand(waits != is_ready, "begin a transaction exactly once its snapshot is complete")?;
         let is_behind = reply.is_some_and(|it| it.outcome == Outcome::Refused(Refusal::Behind));
-        let is_recovering = self.copies[1].doubt.is_some();
+        let is_recovering = self.copies[1].recovering.is_some();
         demand(!is_recovering || waits || is_behind, "serve no client while it is recovering")?;
         match (self.is.pending.get(&author), reply) {
             (None, None) if waits => Ok(()),

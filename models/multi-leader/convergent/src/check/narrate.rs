@@ -6,7 +6,7 @@ use super::properties::NO_WRITE_GIVES_WAY_UNSEEN;
 use crate::machine::event::{Change, Event, Stamp};
 use crate::{Convergent, Durable, Message, RegisterRule, Replica, Timer, Version};
 use holdfast_cluster::answers::Specified;
-use holdfast_cluster::judging::doubt_change;
+use holdfast_cluster::judging::recovery_change;
 use holdfast_cluster::{Description, Item, Narrate, Property, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::Outcome;
 
@@ -62,14 +62,14 @@ impl Narrate for Convergent {
         let shown =
             durable.cells.iter().map(|(key, cell)| Item::new(format!("{key} = {}", cell.shown())));
         Description::default()
-            .with_some("recovering", durable.doubt.map(|_| "yes"))
+            .with_some("recovering", durable.recovering.map(|_| "yes"))
             .with("updates", durable.delivered.to_string().replace("-1,", ",").replace("-1}", "}"))
             .with_items("versions", versions)
             .with_items("shows", shown)
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
-        let mut told = doubt_change::<Self>(before, after, "updates");
+        let mut told = recovery_change::<Self>(before, after, "updates");
         for (key, cell) in after.durable.cells.iter() {
             let was = before.and_then(|before| before.durable.cells.get(key));
             if was == Some(cell) {

@@ -29,7 +29,7 @@ pub(super) fn keeps_its_updates(view: &Moment<'_>) -> bool {
     let scripts: Vec<_> = updates.iter().map(|one| vec![*one]).chain(pairs).collect();
     view.ids().all(|me| {
         // A copy that was taken during a recovery executes no updates.
-        let copy = view.disk(me).copied.as_deref().filter(|it| it.doubt.is_none());
+        let copy = view.disk(me).copied.as_deref().filter(|it| it.recovering.is_none());
         let Some(copy) = copy else { return true };
         let peers = view
             .ids()
@@ -97,11 +97,11 @@ impl Trial<'_> {
             }
             peer.durable.told()
         };
-        let mut blank = Durable { doubt: Some(Attempt::first(1)), ..Durable::default() };
+        let mut blank = Durable { recovering: Some(Attempt::first(1)), ..Durable::default() };
         fork.mark(me, &mut blank);
         let mut replica = self.executing(me, &blank, &[]);
         for _ in 0..3 {
-            let (attempt, round) = (replica.durable.doubt?, replica.recovery.round);
+            let (attempt, round) = (replica.durable.recovering?, replica.recovery.round);
             for &(from, peer) in &self.peers {
                 let message = Message::Recovery(if round == Round::Announce {
                     RecoveryMessage::Offer(attempt, state_of(from, peer))

@@ -18,8 +18,8 @@ impl Remembering for Convergent {
         &replica.durable
     }
 
-    fn is_in_doubt(replica: &Replica) -> bool {
-        replica.durable.doubt.is_some()
+    fn is_recovering(replica: &Replica) -> bool {
+        replica.durable.recovering.is_some()
     }
 }
 

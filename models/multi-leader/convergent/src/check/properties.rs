@@ -71,7 +71,7 @@ properties! { for Convergent;
 
     /// A replica accepts no write that replaces a value which its client has not seen.
     pub const WRITES_REPLACE_ONLY_WHAT_WAS_SHOWN = transition("writes-replace-only-what-was-shown", |before, after| {
-        before.running().filter(|(_, was)| was.durable.doubt.is_none()).all(|(id, was)| {
+        before.running().filter(|(_, was)| was.durable.recovering.is_none()).all(|(id, was)| {
             let now = after.replica(id).filter(|now| now.durable.taken > was.durable.taken);
             now.is_none_or(|now| replaces_only_shown(after, was, now))
         })
@@ -131,7 +131,7 @@ properties! { for Convergent;
         let trusted = || view.running().filter(|(_, replica)| !replica.is_announcing());
         let all = || trusted().flat_map(|(_, replica)| events(replica));
         let kept = || trusted().flat_map(|(_, it)| cells(it)).flat_map(|it| it.register.versions());
-        let mut serving = view.running().filter(|(_, replica)| replica.durable.doubt.is_none());
+        let mut serving = view.running().filter(|(_, replica)| replica.durable.recovering.is_none());
         let is_unused = |(id, own): (_, &Replica)| {
             trusted().all(|(_, other)| other.durable.seen.latest(id) <= own.durable.taken)
         };
@@ -232,7 +232,7 @@ properties! { for Convergent;
         "nothing-applied-is-forgotten",
         |before, after| {
             before.ids().all(|id| {
-                durable_of(after, id).is_some_and(|it| it.doubt.is_some())
+                durable_of(after, id).is_some_and(|it| it.recovering.is_some())
                     || delivered(before, id).is_subset(&delivered(after, id))
             })
         }

@@ -1,5 +1,5 @@
 //! Recovers a replica whose disk may have lost synced data, for example because it was restored
-//! from a backup. The code calls the state of such a replica `doubt`.
+//! from a backup. The code calls the state of such a replica `recovering`.
 //!
 //! The recovery keeps this invariant: an id (dot) names only one update. Its rounds are in
 //! [`holdfast_contract::recovery`], and this file has what they do to a convergent replica.
@@ -23,9 +23,15 @@ impl Convergent {
 
     /// Decides at startup whether the replica must recover lost data. Returns the durable state to
     /// start the recovery with, or `None`. See [`holdfast_contract::protocol::Protocol::doubting`].
-    pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
-        let doubts = is_short && self.can_recover() && self.has(Safeguard::LostUpdatesRecovered);
-        doubts.then(|| Durable { doubt: Some(Attempt::first(nonce)), ..durable.clone() })
+    pub(crate) fn begin_recovery(
+        &self,
+        durable: &Durable,
+        is_short: bool,
+        nonce: u64,
+    ) -> Option<Durable> {
+        let must_recover =
+            is_short && self.can_recover() && self.has(Safeguard::LostUpdatesRecovered);
+        must_recover.then(|| Durable { recovering: Some(Attempt::first(nonce)), ..durable.clone() })
     }
 }
 
@@ -33,7 +39,7 @@ impl Replica {
     /// Whether it is in the first round of a recovery, in which its disk may hold updates that the
     /// cluster has given up.
     pub(crate) fn is_announcing(&self) -> bool {
-        self.durable.doubt.is_some() && self.recovery.round == Round::Announce
+        self.durable.recovering.is_some() && self.recovery.round == Round::Announce
     }
 }
 
@@ -41,11 +47,11 @@ impl StepContext<'_> {
     /// If this replica is recovering, asks the replicas that have not answered yet.
     ///
     /// # Rule 4.1: Recover
-    /// 1. If a replica finds at startup that synced data is missing, it sets `doubt` to the first
-    ///    attempt with a new nonce, and persists. It does so only if recovery is possible: there
-    ///    are other replicas, merging states is idempotent, and each replica's updates are applied
-    ///    in order without gaps. The default settings meet the last two conditions.
-    /// 2. If `doubt` is set, each start and each `Gossip` timeout begins by asking the other
+    /// 1. If a replica finds at startup that synced data is missing, it sets `recovering` to the
+    ///    first attempt with a new nonce, and persists. It does so only if recovery is possible:
+    ///    there are other replicas, merging states is idempotent, and each replica's updates are
+    ///    applied in order without gaps. The default settings meet the last two conditions.
+    /// 2. If `recovering` is set, each start and each `Gossip` timeout begins by asking the other
     ///    replicas, as [the rounds of a recovery](common.md#recovery-in-three-rounds) describe.
     /// 3. In the round `Announce`, drop `Events`, `Have`, `State`, `Relay` and `Inspect`, and send
     ///    none of them.
@@ -93,8 +99,9 @@ impl Recovers for StepContext<'_> {
     type State = Told;
 
     fn parts(&mut self) -> Parts<'_> {
-        let Replica { durable: Durable { doubt, generations, .. }, recovery, .. } = self.replica;
-        Parts { doubt, generations, recovery }
+        let Replica { durable: Durable { recovering, generations, .. }, recovery, .. } =
+            self.replica;
+        Parts { recovering, generations, recovery }
     }
 
     fn peers(&self) -> ReplicaSet {
@@ -119,7 +126,7 @@ impl Recovers for StepContext<'_> {
         let durable = &self.replica.durable;
         let lacks = |origin| state.delivered.counter(origin) < durable.delivered.counter(origin);
         // If a recovering replica restarts in the peer's new generation, it discards its disk.
-        lacks(peer) || durable.doubt.is_some() && lacks(self.me)
+        lacks(peer) || durable.recovering.is_some() && lacks(self.me)
     }
 
     fn disregard(&mut self, peer: ReplicaId, _: Round) {
@@ -128,8 +135,8 @@ impl Recovers for StepContext<'_> {
     }
 
     fn discard_disk(&mut self) {
-        let Durable { doubt, incarnations, .. } = std::mem::take(&mut self.replica.durable);
-        self.replica.durable = Durable { doubt, incarnations, ..Durable::default() };
+        let Durable { recovering, incarnations, .. } = std::mem::take(&mut self.replica.durable);
+        self.replica.durable = Durable { recovering, incarnations, ..Durable::default() };
     }
 
     fn leave_round(&mut self, round: Round) {

@@ -28,9 +28,9 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
                 && theirs.proposed <= own.proposed
                 && told.incarnations.is_subset(&receiver.durable.incarnations)
         }
-        (Message::Recovery(message), _) => {
-            message.answers().is_some_and(|(attempt, _)| receiver.durable.doubt != Some(attempt))
-        }
+        (Message::Recovery(message), _) => message
+            .answers()
+            .is_some_and(|(attempt, _)| receiver.durable.recovering != Some(attempt)),
         (Message::State(_), Propagation::Events)
         | (Message::Events(_) | Message::Have(_), Propagation::States) => true,
         // All other messages count as never obsolete. That is the safe default, so a new kind of

@@ -59,7 +59,8 @@ pub struct Durable {
     /// The generation of this state, and the highest one that a recovery has proposed.
     pub generations: Generations,
     /// The current attempt to recover from a possible loss of data, if there is one.
-    pub doubt: Option<Attempt>,
+    #[serde(rename = "doubt")]
+    pub recovering: Option<Attempt>,
 }
 
 /// An entry of the client table: a client's last update request, and the outcome at the replica

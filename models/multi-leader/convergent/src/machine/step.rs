@@ -48,7 +48,7 @@ impl Protocol for Convergent {
     }
 
     fn doubting(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
-        self.doubts(durable, is_short, nonce)
+        self.begin_recovery(durable, is_short, nonce)
     }
 
     fn is_obsolete(&self, message: &Message, _from: ReplicaId, receiver: &Replica) -> bool {
@@ -92,7 +92,7 @@ pub(crate) struct StepContext<'a> {
 impl StepContext<'_> {
     fn step(&mut self, input: Input<Convergent>) {
         match input {
-            Input::Request { from, request } if self.replica.durable.doubt.is_some() => {
+            Input::Request { from, request } if self.replica.durable.recovering.is_some() => {
                 let refused = Outcome::Refused(Refusal::Behind);
                 self.reply_with_context(from, request.id, refused, request.terms.context);
             }
@@ -125,7 +125,7 @@ impl StepContext<'_> {
             (Message::State(told), Propagation::States) => self.on_state(from, &told),
             // ignored: a recovering replica drops requests for escrow quota. Giving quota away
             // creates an update, which might get the id of an update that the replica has lost.
-            (Message::Want(_), _) if self.replica.durable.doubt.is_some() => {}
+            (Message::Want(_), _) if self.replica.durable.recovering.is_some() => {}
             (Message::Want(want), Propagation::Events | Propagation::States) => {
                 self.on_want(from, want);
             }

@@ -200,7 +200,7 @@ impl Cast {
     }
 
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
-        let Some(attempt) = replica.durable.doubt else { return };
+        let Some(attempt) = replica.durable.recovering else { return };
         // One state is from a later generation than the first.
         let generations = Generations { current: 1, proposed: 1 };
         let later = self.past.first().map(|(_, it)| Told { generations, ..it.clone() });
@@ -220,7 +220,7 @@ impl Peers<Convergent> for Cast {
         self.helpers(replica, &mut sent);
         // It makes no update beside one that it has forgotten.
         let may_ask =
-            !self.forgets || durable.doubt.is_some() || durable.delivered.counter(self.me) > 0;
+            !self.forgets || durable.recovering.is_some() || durable.delivered.counter(self.me) > 0;
         let last = |client| durable.answered.get(&client).map(|last| last.request);
         let none = Scripts::default();
         (if may_ask { &self.clients } else { &none }).inputs(sent, last)

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use crate::machine::state::{Change, Entry};
 use crate::{Durable, HomeRegion, Message, Record, Replica, Timer};
 use holdfast_cluster::answers::Specified;
-use holdfast_cluster::judging::doubt_change;
+use holdfast_cluster::judging::recovery_change;
 use holdfast_cluster::{Description, Item, Narrate, Property, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::Key;
 
@@ -61,7 +61,7 @@ impl Narrate for HomeRegion {
             })
         });
         Description::default()
-            .with_some("recovering", durable.doubt.map(|_| "yes"))
+            .with_some("recovering", durable.recovering.map(|_| "yes"))
             .with_items("versions", versions)
     }
 
@@ -77,7 +77,7 @@ impl Narrate for HomeRegion {
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
-        let mut told = doubt_change::<Self>(before, after, "entries");
+        let mut told = recovery_change::<Self>(before, after, "entries");
         for (key, record) in after.durable.records.iter() {
             let was = before.map_or_else(
                 || Record::new(self.first_home(key)),

@@ -13,8 +13,8 @@ impl Remembering for HomeRegion {
         &replica.durable
     }
 
-    fn is_in_doubt(replica: &Replica) -> bool {
-        replica.durable.doubt.is_some()
+    fn is_recovering(replica: &Replica) -> bool {
+        replica.durable.recovering.is_some()
     }
 }
 
@@ -24,7 +24,7 @@ pub(crate) fn record(view: &Moment<'_>, replica: &Replica, key: &Key) -> Record 
 
 /// The running regions that accept updates of `key`, with their records of it.
 pub(crate) fn homes(view: &Moment<'_>, key: &Key) -> Vec<(ReplicaId, Record)> {
-    let certain = view.running().filter(|(_, replica)| replica.durable.doubt.is_none());
+    let certain = view.running().filter(|(_, replica)| replica.durable.recovering.is_none());
     let records = certain.map(|(id, replica)| (id, record(view, replica, key)));
     records.filter(|(id, record)| record.home == *id).collect()
 }

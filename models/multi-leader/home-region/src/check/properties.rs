@@ -98,7 +98,7 @@ properties! { for HomeRegion;
     /// the versions of that time.
     pub const SNAPSHOTS_ARE_COMPLETE = invariant("snapshots-are-complete", |view| {
         let policy = view.protocol();
-        let serving = || view.running().filter(|(_, it)| it.durable.doubt.is_none());
+        let serving = || view.running().filter(|(_, it)| it.durable.recovering.is_none());
         serving().all(|(id, replica)| {
             let stable = replica.durable.stable(policy, id);
             let shows = |entry: &Entry| {
@@ -119,7 +119,7 @@ properties! { for HomeRegion;
     /// A region keeps its decisions until every other region has them. A recovering region may have
     /// lost some.
     pub const WHAT_SOMEBODY_LACKS_IS_KEPT = invariant("what-somebody-lacks-is-kept", |view| {
-        view.running().filter(|(_, replica)| replica.durable.doubt.is_none()).all(|(id, replica)| {
+        view.running().filter(|(_, replica)| replica.durable.recovering.is_none()).all(|(id, replica)| {
             view.running().all(|(_, other)| {
                 let mut lacking = other.durable.applied(id) + 1..=replica.durable.applied(id);
                 lacking.all(|number| replica.durable.entries.get(&number).is_some())
@@ -182,7 +182,7 @@ properties! { for HomeRegion;
         "nothing-applied-is-forgotten",
         |before, after| {
             before.ids().all(|id| match (durable_of(before, id), durable_of(after, id)) {
-                (_, Some(after)) if after.doubt.is_some() => true,
+                (_, Some(after)) if after.recovering.is_some() => true,
                 (Some(before), Some(after)) => {
                     before.applied.iter().all(|(maker, count)| *count <= after.applied(*maker))
                         && before.records.iter().all(|(key, record)| {
@@ -197,7 +197,7 @@ properties! { for HomeRegion;
 
     /// Every recovering region eventually finishes its recovery.
     pub const DOUBTS_END = eventually("doubts-end", |view| {
-        view.running().all(|(_, replica)| replica.durable.doubt.is_none())
+        view.running().all(|(_, replica)| replica.durable.recovering.is_none())
     });
 }
 

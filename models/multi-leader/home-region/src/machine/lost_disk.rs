@@ -1,5 +1,5 @@
 //! Recovers a region whose disk may have lost synced data, for example because it was restored from
-//! a backup. The code calls the state of such a region `doubt`.
+//! a backup. The code calls the state of such a region `recovering`.
 //!
 //! The recovery keeps this invariant: a number in a region's log names only one entry. Its rounds
 //! are in [`holdfast_contract::recovery`], and this file has what they do to a region.
@@ -15,9 +15,15 @@ use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 impl HomeRegion {
     /// Decides at startup whether the region must recover lost data. Returns the durable state to
     /// start the recovery with, or `None`. See [`holdfast_contract::protocol::Protocol::doubting`].
-    pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
-        let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostEntriesRecovered);
-        doubts.then(|| Durable { doubt: Some(Attempt::first(nonce)), ..durable.clone() })
+    pub(crate) fn begin_recovery(
+        &self,
+        durable: &Durable,
+        is_short: bool,
+        nonce: u64,
+    ) -> Option<Durable> {
+        let must_recover =
+            is_short && self.replicas > 1 && self.has(Safeguard::LostEntriesRecovered);
+        must_recover.then(|| Durable { recovering: Some(Attempt::first(nonce)), ..durable.clone() })
     }
 }
 
@@ -25,7 +31,7 @@ impl Replica {
     /// Whether it is in the first round of a recovery, in which its disk may hold entries that the
     /// cluster has given up.
     pub(crate) fn is_announcing(&self) -> bool {
-        self.durable.doubt.is_some() && self.recovery.round == Round::Announce
+        self.durable.recovering.is_some() && self.recovery.round == Round::Announce
     }
 }
 
@@ -34,8 +40,8 @@ impl StepContext<'_> {
     ///
     /// # Rule 3.1: Recover
     /// 1. If a region finds at startup that synced data is missing, and there are other regions, it
-    ///    sets `doubt` to the first attempt with a new nonce, and persists.
-    /// 2. If `doubt` is set, each start and each `Gossip` timeout begins by asking the other
+    ///    sets `recovering` to the first attempt with a new nonce, and persists.
+    /// 2. If `recovering` is set, each start and each `Gossip` timeout begins by asking the other
     ///    regions, as [the rounds of a recovery](common.md#recovery-in-three-rounds) describe.
     /// 3. In the round `Announce`, drop `Entries`, `Have` and `Relay`. Send no `Have` in any round,
     ///    because the region may still get back entries from before the time that it would close.
@@ -119,7 +125,7 @@ impl StepContext<'_> {
     /// not got back yet. Returns whether the region needs that. Part of rule 3.4.
     fn hold_back_snapshots(&mut self) -> bool {
         let durable = &mut self.replica.durable;
-        let is_needed = durable.doubt.is_some() && self.policy.read == ReadRule::Snapshot;
+        let is_needed = durable.recovering.is_some() && self.policy.read == ReadRule::Snapshot;
         if is_needed {
             durable.closed.entry(self.me).or_insert(durable.time);
         }
@@ -131,8 +137,9 @@ impl Recovers for StepContext<'_> {
     type State = Told;
 
     fn parts(&mut self) -> Parts<'_> {
-        let Replica { durable: Durable { doubt, generations, .. }, recovery, .. } = self.replica;
-        Parts { doubt, generations, recovery }
+        let Replica { durable: Durable { recovering, generations, .. }, recovery, .. } =
+            self.replica;
+        Parts { recovering, generations, recovery }
     }
 
     fn peers(&self) -> ReplicaSet {
@@ -143,7 +150,7 @@ impl Recovers for StepContext<'_> {
     /// snapshot could stop at a time that needs them. A recovering region closes no new time.
     fn state(&self) -> Told {
         let mut told = self.replica.durable.told();
-        if self.replica.durable.doubt.is_none() {
+        if self.replica.durable.recovering.is_none() {
             told.closed.insert(self.me, told.time);
         }
         told
@@ -164,7 +171,7 @@ impl Recovers for StepContext<'_> {
         let lacks = |region| state.applied.get(&region) < durable.applied.get(&region);
         // If a recovering region restarts in the peer's new generation, it discards its disk.
         lacks(peer)
-            || durable.doubt.is_some() && lacks(self.me)
+            || durable.recovering.is_some() && lacks(self.me)
             || Some(&state.time) < durable.closed.get(&peer)
             || self.knows_of_a_move(peer, state)
     }
@@ -176,7 +183,8 @@ impl Recovers for StepContext<'_> {
     }
 
     fn discard_disk(&mut self) {
-        self.replica.durable = Durable { doubt: self.replica.durable.doubt, ..Durable::default() };
+        self.replica.durable =
+            Durable { recovering: self.replica.durable.recovering, ..Durable::default() };
     }
 
     fn leave_round(&mut self, _: Round) {

@@ -19,7 +19,7 @@ pub(crate) fn is_obsolete(
             !is_sign_of_life && entries.iter().all(|entry| entry.number <= applied)
         }
         Message::Recovery(message) => {
-            let is_over = |(attempt, _)| receiver.durable.doubt != Some(attempt);
+            let is_over = |(attempt, _)| receiver.durable.recovering != Some(attempt);
             policy.disaster == Disaster::Wait && message.answers().is_some_and(is_over)
         }
         // All other messages count as never obsolete. That is the safe default, so a new kind of

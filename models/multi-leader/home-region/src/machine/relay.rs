@@ -37,7 +37,7 @@ impl StepContext<'_> {
     ///    and is not recovering, answer `Relay` with this region's state.
     pub(crate) fn on_ask_relay(&mut self, from: ReplicaId, silent: ReplicaId, applied: u64) {
         let durable = &self.replica.durable;
-        if durable.applied(silent) > applied && durable.doubt.is_none() {
+        if durable.applied(silent) > applied && durable.recovering.is_none() {
             self.send(from, Message::Relay(self.state()));
         }
     }

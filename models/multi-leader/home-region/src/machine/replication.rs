@@ -153,7 +153,7 @@ impl StepContext<'_> {
     fn send_progress(&mut self, to: ReplicaId) {
         let durable = &self.replica.durable;
         let (made, time) = (durable.applied(self.me), durable.time);
-        if durable.doubt.is_none() {
+        if durable.recovering.is_none() {
             self.send(to, Message::Have { applied: durable.applied(to), made, time });
         }
     }

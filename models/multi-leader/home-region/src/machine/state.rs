@@ -50,7 +50,8 @@ pub struct Durable {
     /// The generation of this state, and the highest one that a recovery has proposed.
     pub generations: Generations,
     /// The current attempt to recover from a possible loss of data, if there is one.
-    pub doubt: Option<Attempt>,
+    #[serde(rename = "doubt")]
+    pub recovering: Option<Attempt>,
 }
 
 /// An entry of the client table: a client's last update request, its outcome, and the logical time
@@ -176,7 +177,7 @@ impl Durable {
     #[must_use]
     pub fn stable(&self, policy: &HomeRegion, me: ReplicaId) -> u64 {
         let closed = |region| self.closed.get(&region).copied().unwrap_or_default();
-        let own = self.doubt.and(self.closed.get(&me)).unwrap_or(&self.time);
+        let own = self.recovering.and(self.closed.get(&me)).unwrap_or(&self.time);
         policy.others(me).map(closed).fold(*own, u64::min)
     }
 }

@@ -58,7 +58,7 @@ impl Protocol for HomeRegion {
     }
 
     fn doubting(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
-        self.doubts(durable, is_short, nonce)
+        self.begin_recovery(durable, is_short, nonce)
     }
 
     fn is_obsolete(&self, message: &Message, from: ReplicaId, receiver: &Replica) -> bool {
@@ -111,7 +111,7 @@ impl StepContext<'_> {
     }
 
     fn on_request(&mut self, asked: Asked) {
-        if self.replica.durable.doubt.is_some() {
+        if self.replica.durable.recovering.is_some() {
             self.answer(&asked, Outcome::Refused(Refusal::Behind), 0);
         } else if asked.request.operation.is_update() {
             self.on_update(asked);

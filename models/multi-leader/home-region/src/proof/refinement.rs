@@ -78,8 +78,11 @@ impl<'a> Omitted<'a> {
         // The theorem leaves out recovery, and the refusal of a token that could overflow the
         // clock.
         let is_plausible = request.token.0.0.saturating_sub(was.time) <= 1 << 32;
-        (is_new && is_plausible && was.doubt.is_none() && was.applied(home) == is.applied(home))
-            .then_some(Self { key, claim, is_heard: false })
+        (is_new
+            && is_plausible
+            && was.recovering.is_none()
+            && was.applied(home) == is.applied(home))
+        .then_some(Self { key, claim, is_heard: false })
     }
 }
 
@@ -171,7 +174,7 @@ fn heard(step: &Handled<'_, HomeRegion>, key: &Key, (was, is): (&Durable, &Durab
         Message::Recovery(message) => {
             let round = step.before.process.as_ref().map(|it| it.replica.recovery.round);
             let is_heeded =
-                message.answers().is_none_or(|asked| Some(asked) == was.doubt.zip(round));
+                message.answers().is_none_or(|asked| Some(asked) == was.recovering.zip(round));
             Vec::from_iter(message.state().filter(|_| is_heeded).and_then(claim))
         }
         Message::Relay(told) => Vec::from_iter(claim(told)),

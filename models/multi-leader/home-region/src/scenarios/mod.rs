@@ -13,7 +13,7 @@
 mod designs;
 mod limits;
 mod recoveries;
-mod doubt;
+mod lost_data;
 mod homes;
 mod moments;
 mod moving;
@@ -37,7 +37,7 @@ pub static SECTIONS: &[Section<HomeRegion>] = &[
     silence::SECTION,
     reads::SECTION,
     moments::SECTION,
-    doubt::SECTION,
+    lost_data::SECTION,
     recoveries::SECTION,
     limits::SECTION,
     designs::SECTION,

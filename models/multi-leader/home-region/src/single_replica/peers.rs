@@ -181,7 +181,7 @@ impl Cast {
     }
 
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
-        let Some(attempt) = replica.durable.doubt else { return };
+        let Some(attempt) = replica.durable.recovering else { return };
         let states =
             &self.states[if self.policy.replicas > 3 { self.states.len() - 1 } else { 0 }..];
         // One state is from a later generation than the first.
@@ -208,7 +208,7 @@ impl Peers<HomeRegion> for Cast {
         self.helpers(replica, &mut sent);
         // It makes no entries beside those that it has forgotten.
         let may_ask =
-            replica.durable.doubt.is_some() || replica.durable.applied(self.me) >= forgotten;
+            replica.durable.recovering.is_some() || replica.durable.applied(self.me) >= forgotten;
         let none = Scripts::default();
         (if may_ask { &self.clients } else { &none }).inputs(sent, |client| last(replica, client))
     }

@@ -4,7 +4,7 @@
 use crate::machine::state::Cell;
 use crate::{Claim, Durable, Locking, Message, Replica, Timer, Transaction};
 use holdfast_cluster::answers::Specified;
-use holdfast_cluster::judging::doubt_change;
+use holdfast_cluster::judging::recovery_change;
 use holdfast_cluster::{Description, Item, Narrate, Property, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::ReplicaId;
 
@@ -51,8 +51,11 @@ impl Narrate for Locking {
                     .filter_map(|(key, cell)| Some(format!("{key} = {}", cell.value.as_ref()?)));
                 let prepared =
                     told.prepared.iter().map(|(_, it)| format!("prepared {}", it.transaction));
-                let doubt = if told.is_in_doubt { ", and am recovering" } else { "" };
-                format!("I have [{}]{doubt}", held.chain(prepared).collect::<Vec<_>>().join(", "))
+                let recovering = if told.is_recovering { ", and am recovering" } else { "" };
+                format!(
+                    "I have [{}]{recovering}",
+                    held.chain(prepared).collect::<Vec<_>>().join(", ")
+                )
             }
         }
     }
@@ -96,7 +99,7 @@ impl Narrate for Locking {
             .iter()
             .filter_map(|(key, cell)| Some(Item::new(format!("{key} = {}", cell.value.as_ref()?))));
         Description::default()
-            .with_some("recovering", durable.doubt.map(|_| "yes"))
+            .with_some("recovering", durable.recovering.map(|_| "yes"))
             .with_items("committed", durable.decided.iter().map(|(it, _)| Item::new(short(it))))
             .with_items("prepared", prepared)
             .with_items("holds", held)
@@ -116,7 +119,7 @@ impl Narrate for Locking {
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
-        let mut told = doubt_change::<Self>(before, after, "promises");
+        let mut told = recovery_change::<Self>(before, after, "promises");
         for (key, cell) in after.durable.cells.iter() {
             let was = before.map_or_else(Cell::default, |before| before.durable.cell(key));
             if was.value != cell.value {

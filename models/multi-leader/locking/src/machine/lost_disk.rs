@@ -1,6 +1,6 @@
 //! Recovery of a replica whose disk may have lost synced data, for example because it was restored
 //! from a backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls
-//! this state `doubt`.
+//! this state `recovering`.
 //!
 //! The recovery keeps this invariant: every replica that is not recovering has applied or prepared
 //! each committed transaction. A recovering replica takes no part in transactions, and needs two
@@ -27,9 +27,15 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 impl Locking {
     /// The durable state with which a recovery begins, if the disk has lost data and there are
     /// other replicas to recover from. See [`holdfast_contract::protocol::Protocol::doubting`].
-    pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
-        let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostPromisesRecovered);
-        doubts.then(|| Durable { doubt: Some(nonce), ..durable.clone() })
+    pub(crate) fn begin_recovery(
+        &self,
+        durable: &Durable,
+        is_short: bool,
+        nonce: u64,
+    ) -> Option<Durable> {
+        let must_recover =
+            is_short && self.replicas > 1 && self.has(Safeguard::LostPromisesRecovered);
+        must_recover.then(|| Durable { recovering: Some(nonce), ..durable.clone() })
     }
 }
 
@@ -43,9 +49,9 @@ impl StepContext<'_> {
     ///
     /// # Rule 4.1: Recover
     /// 1. If the replica finds at its start that its disk has lost synced data, and the cluster has
-    ///    other replicas, set `doubt` to a new nonce and persist. The replica is recovering as long
-    ///    as `doubt` is set, even across restarts. At every start of a recovering replica, send the
-    ///    recovery requests, as the next step describes.
+    ///    other replicas, set `recovering` to a new nonce and persist. The replica is recovering as
+    ///    long as `recovering` is set, even across restarts. At every start of a recovering
+    ///    replica, send the recovery requests, as the next step describes.
     /// 2. Send `Disregard` with the recovery's nonce to each other replica that has not answered
     ///    it. Once all have answered, send `Recover` instead, to each other replica that has not
     ///    yet sent its state.
@@ -54,7 +60,7 @@ impl StepContext<'_> {
     ///    `Recover` or `Recovered`. When the timer `Repeat` fires, only resend the recovery
     ///    requests and arm the timer again.
     pub(crate) fn recover(&mut self) {
-        let Some(nonce) = self.replica.durable.doubt else { return };
+        let Some(nonce) = self.replica.durable.recovering else { return };
         let Recovery { disregarding, told } = &self.replica.recovery;
         let told: ReplicaSet = told.keys().copied().collect();
         let (silent, message) = if *disregarding == self.others() {
@@ -89,14 +95,14 @@ impl StepContext<'_> {
     /// Records an answer to `Disregard`. Once all other replicas have answered, the recovering
     /// replica asks for their states.
     ///
-    /// # Rule 4.3: On message `Disregarded`, whose nonce equals `doubt`
+    /// # Rule 4.3: On message `Disregarded`, whose nonce equals `recovering`
     /// 1. Add the sender to `recovery.disregarding`. If the sender was the last one missing, send
     ///    `Recover` to all other replicas.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
         let is_news = !recovery.disregarding.contains(from);
-        if self.replica.durable.doubt != Some(nonce) || !is_news {
+        if self.replica.durable.recovering != Some(nonce) || !is_news {
             // ignored: the message is not an answer that the current round of the recovery is
             // waiting for.
             return;
@@ -115,7 +121,7 @@ impl StepContext<'_> {
     /// 2. Clear `locks` and `waiting`, so that a delayed `Prepare` is refused. Answer `Recovered`
     ///    with the message's nonce and this replica's state.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64) {
-        if self.replica.durable.doubt.is_some() && !self.is_disregarded() {
+        if self.replica.durable.recovering.is_some() && !self.is_disregarded() {
             // ignored: the sender asks again.
             return;
         }
@@ -132,7 +138,7 @@ impl StepContext<'_> {
     /// Records another replica's state. Once all states have arrived, rebuilds this replica's state
     /// from them and ends the recovery.
     ///
-    /// # Rule 4.5: On message `Recovered`, whose nonce equals `doubt`, after all other replicas have answered `Disregard`
+    /// # Rule 4.5: On message `Recovered`, whose nonce equals `recovering`, after all other replicas have answered `Disregard`
     /// 1. Drop the message if the sender is recovering too, and has a lower id. Otherwise keep its
     ///    state, and stop unless all other replicas have sent theirs. Call a state *intact* if its
     ///    sender is not recovering. If none is, *take the latest disk* (rule 4.6), and go to step
@@ -146,14 +152,14 @@ impl StepContext<'_> {
     ///    client may then have an acknowledgement. A state has applied it if the key has the new
     ///    value, and `answered` has the request or a later one of the client. Abort it otherwise.
     ///    Add each committed transaction to `decided`, and send `Decided` to all replicas.
-    /// 4. Raise `time` to the highest time in all states, clear `doubt`, and persist.
+    /// 4. Raise `time` to the highest time in all states, clear `recovering`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {
-        if self.replica.durable.doubt != Some(nonce) || !self.is_disregarded() {
+        if self.replica.durable.recovering != Some(nonce) || !self.is_disregarded() {
             // ignored: the message is not an answer that the current round of the recovery is
             // waiting for.
             return;
         }
-        if told.is_in_doubt && from < self.me {
+        if told.is_recovering && from < self.me {
             // ignored: the sender has to finish first, and is asked again.
             return;
         }
@@ -163,7 +169,7 @@ impl StepContext<'_> {
         }
         let mut all = std::mem::take(&mut self.replica.recovery).told;
         all.insert(self.me, self.replica.durable.told());
-        let intact = Vec::from_iter(all.values().filter(|it| !it.is_in_doubt));
+        let intact = Vec::from_iter(all.values().filter(|it| !it.is_recovering));
         self.replica.durable = combined(&intact).unwrap_or_else(|| latest_disk(&all));
         self.replica.durable.time = all.values().map(|it| it.time).max().unwrap_or_default();
         self.decide_own(&intact);
@@ -246,7 +252,7 @@ impl Told {
     }
 
     fn durable(&self) -> Durable {
-        let Self { is_in_doubt: _, time, cells, prepared, answered } = self.clone();
+        let Self { is_recovering: _, time, cells, prepared, answered } = self.clone();
         Durable { time, cells, prepared, answered, ..Durable::default() }
     }
 }
@@ -254,7 +260,7 @@ impl Told {
 impl Durable {
     /// The part of the durable state that is sent to a recovering replica.
     fn told(&self) -> Told {
-        let Self { time, cells, prepared, answered, decided: _, doubt } = self.clone();
-        Told { is_in_doubt: doubt.is_some(), time, cells, prepared, answered }
+        let Self { time, cells, prepared, answered, decided: _, recovering } = self.clone();
+        Told { is_recovering: recovering.is_some(), time, cells, prepared, answered }
     }
 }

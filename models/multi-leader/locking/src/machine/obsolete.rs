@@ -13,10 +13,11 @@ pub(crate) fn is_obsolete(message: &Message, receiver: &Replica) -> bool {
         | Message::Refused(transaction) => !receiver.pending.contains_key(transaction),
         // A recovery may bring a commit record back.
         Message::Applied(transaction) => {
-            receiver.durable.decided.get(transaction).is_none() && receiver.durable.doubt.is_none()
+            receiver.durable.decided.get(transaction).is_none()
+                && receiver.durable.recovering.is_none()
         }
         Message::Disregarded(nonce) | Message::Recovered(nonce, _) => {
-            receiver.durable.doubt != Some(*nonce)
+            receiver.durable.recovering != Some(*nonce)
         }
         // Treating a message as not obsolete is always correct, so a new kind of message needs no
         // arm here.

@@ -62,7 +62,8 @@ pub struct Durable {
     /// The nonce of the current recovery, or none if the replica is not recovering. It is `None` in
     /// normal operation.
     #[serde(deserialize_with = "last_field")]
-    pub doubt: Option<u64>,
+    #[serde(rename = "doubt")]
+    pub recovering: Option<u64>,
 }
 
 /// What a replica stores for one key: the value, and a record of the locks that it has granted on
@@ -223,7 +224,8 @@ impl fmt::Display for Transaction {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Told {
     /// Whether the sender is itself recovering, in which case this state may be incomplete.
-    pub is_in_doubt: bool,
+    #[serde(rename = "is_in_doubt")]
+    pub is_recovering: bool,
     /// The replica's Lamport clock: the highest time that it has assigned to a transaction or
     /// received in a `Lock`.
     pub time: u64,

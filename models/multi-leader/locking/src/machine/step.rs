@@ -64,7 +64,7 @@ impl Protocol for Locking {
     }
 
     fn doubting(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
-        self.doubts(durable, is_short, nonce)
+        self.begin_recovery(durable, is_short, nonce)
     }
 
     fn is_obsolete(&self, message: &Message, _from: ReplicaId, receiver: &Replica) -> bool {
@@ -108,12 +108,12 @@ impl<'a> StepContext<'a> {
     }
 
     fn step(&mut self, input: Input<Locking>) {
-        let is_in_doubt = self.replica.durable.doubt.is_some();
+        let is_recovering = self.replica.durable.recovering.is_some();
         match input {
-            Input::Request { from, request } if is_in_doubt => {
+            Input::Request { from, request } if is_recovering => {
                 self.reply(from, request.id, Outcome::Refused(Refusal::Behind));
             }
-            Input::Timeout(Timer::Repeat) if is_in_doubt => {
+            Input::Timeout(Timer::Repeat) if is_recovering => {
                 self.recover();
                 self.effects.arm.push(Timer::Repeat);
             }
@@ -157,7 +157,7 @@ impl<'a> StepContext<'a> {
             | Message::Decided { .. }
             | Message::Applied(_)
             | Message::Inquire(..)
-                if self.replica.durable.doubt.is_some() =>
+                if self.replica.durable.recovering.is_some() =>
             {
                 // ignored: a recovering replica takes no part in transactions. The sender resends
                 // the message until it gets an answer.

@@ -24,7 +24,7 @@ pub const STEPS_ARE_RIGHT: Property<Locking> =
 /// For a replica that doubts its disk, only the postconditions are checked.
 fn is_right(step: &Handled<'_, Locking>) -> Result<(), String> {
     let mut disks = [step.before, step.after].into_iter().flat_map(|it| &it.disk.synced);
-    if disks.all(|disk| disk.doubt.is_none()) {
+    if disks.all(|disk| disk.recovering.is_none()) {
         Locking::proof_allows(step)?;
     }
     step.postconditions(postconditions::are_done)

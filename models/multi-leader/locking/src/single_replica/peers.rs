@@ -135,9 +135,11 @@ impl Cast {
     }
 
     /// Each other replica has prepared, dropped or applied the last transaction of the past, and
-    /// may be in doubt.
+    /// may be recovering.
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
-        let (Some(nonce), Some(last)) = (replica.durable.doubt, self.past.last()) else { return };
+        let (Some(nonce), Some(last)) = (replica.durable.recovering, self.past.last()) else {
+            return;
+        };
         let (recovery, is_small) = (&replica.recovery, self.policy.replicas <= 3);
         for from in self.next_after(recovery.disregarding) {
             sent.extend((1..=nonce).map(|nonce| (from, Message::Disregarded(nonce))));
@@ -155,7 +157,7 @@ impl Cast {
                     && told.answered.is_empty()
                     && !replica.durable.answered.is_empty();
                 sent.extend(doubts.iter().filter(|it| **it || !has_forgotten).map(|it| {
-                    (from, Message::Recovered(nonce, Told { is_in_doubt: *it, ..told.clone() }))
+                    (from, Message::Recovered(nonce, Told { is_recovering: *it, ..told.clone() }))
                 }));
             }
         }
@@ -171,7 +173,7 @@ fn states(prepared @ Prepared { transaction, change }: &Prepared) -> [Told; 3] {
     };
     let (none, answered) = (Default::default(), Default::default());
     let granted = Told {
-        is_in_doubt: false,
+        is_recovering: false,
         time: transaction.time,
         cells: cell(None),
         prepared: none,

@@ -17,8 +17,8 @@ pub(crate) fn half_saved(
     } else {
         half_replaced(policy, was, is)
     };
-    Some(match later.doubt() {
-        Some(nonce) => PersistentState::InDoubt { durable, nonce },
+    Some(match later.recovering() {
+        Some(nonce) => PersistentState::Recovering { durable, nonce },
         None => PersistentState::Replica(durable),
     })
 }

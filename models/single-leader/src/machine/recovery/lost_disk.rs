@@ -1,5 +1,5 @@
-//! Recovers a replica whose disk may have lost synced data. The code calls such a replica *in
-//! doubt*.
+//! Recovers a replica whose disk may have lost synced data. The code calls such a replica
+//! *recovering*.
 //!
 //! Raft relies on each replica remembering its acknowledgements and votes. A recovering replica may
 //! have lost some of them. So it copies the log like any follower, but it does not acknowledge,
@@ -74,22 +74,22 @@ impl SingleLeader {
     ///
     /// # Rule 6.1: *Start a recovery*, when the replica starts
     /// 1. If the disk lacks data that was synced, choose a nonce that is greater than all earlier
-    ///    ones, and store it in `doubt`. Set `incarnation := max(incarnation + 1, nonce)`, and
+    ///    ones, and store it in `recovering`. Set `incarnation := max(incarnation + 1, nonce)`, and
     ///    persist both fields.
     /// 2. A restart does not end a recovery. Neither does a log that names too few members to end
     ///    it, because the cluster may have grown since.
     ///
     /// # Other settings
-    /// - `rejoin trusted`: a replica that starts a recovery (rule 6.1) clears `doubt` at once, and
-    ///   keeps only the new `incarnation`. If epochs have owners, it also clears `vote`, so that it
-    ///   does not resume its epoch. The other values of `rejoin` need members that all store
-    ///   data, and elections that can choose a leader without the recovering replica.
-    /// - `election appointed`: whatever `rejoin` is, a replica keeps `doubt` (rule 6.1) until an
-    ///   `Announce` has its incarnation. Meanwhile, its `Register` has `unclean = true`.
+    /// - `rejoin trusted`: a replica that starts a recovery (rule 6.1) clears `recovering` at once,
+    ///   and keeps only the new `incarnation`. If epochs have owners, it also clears `vote`, so
+    ///   that it does not resume its epoch. The other values of `rejoin` need members that all
+    ///   store data, and elections that can choose a leader without the recovering replica.
+    /// - `election appointed`: whatever `rejoin` is, a replica keeps `recovering` (rule 6.1) until
+    ///   an `Announce` has its incarnation. Meanwhile, its `Register` has `unclean = true`.
     /// - `rejoin always-in-doubt`: at every restart, a replica assumes that its disk has lost data,
     ///   even if the disk looks intact. It starts a recovery (rule 6.1), unless both its log and
     ///   the initial members name fewer than three replicas.
-    pub(crate) fn doubts(
+    pub(crate) fn begin_recovery(
         &self,
         persistent: &PersistentState,
         is_short: bool,
@@ -98,15 +98,15 @@ impl SingleLeader {
         let durable = persistent.durable()?;
         // A cluster that has never had three members would stop at every restart.
         let is_large = self.members.len().max(durable.members().len()) >= 3;
-        let doubts = match self.rejoin {
+        let must_recover = match self.rejoin {
             Rejoin::Trusted | Rejoin::InDoubt => is_short,
             Rejoin::AlwaysInDoubt => is_short || self.recovers_as_raft() && is_large,
         };
-        let mut durable = doubts.then(|| durable.clone())?;
+        let mut durable = must_recover.then(|| durable.clone())?;
         // Acknowledgements carry the counter `incarnation`. Raise it above any value that a leader
         // has seen, so that the leader discards the acknowledgements from before the data loss.
         durable.incarnation = durable.incarnation.saturating_add(1).max(nonce);
-        Some(PersistentState::InDoubt { durable, nonce })
+        Some(PersistentState::Recovering { durable, nonce })
     }
 
     /// Whether `replica` may have lost data, given that it acknowledged `position` earlier in its
@@ -123,7 +123,7 @@ impl SingleLeader {
         let is_trusted = self.rejoin == Rejoin::Trusted
             && self.controller().is_none()
             && self.has(Safeguard::StaleEpochsRejected);
-        let counts = replica.doubt.is_none() && (!is_trusted || last.epoch == durable.epoch);
+        let counts = replica.recovering.is_none() && (!is_trusted || last.epoch == durable.epoch);
         let acknowledged = if counts { last.position } else { LogPosition::ZERO };
         (durable.incarnation, acknowledged) < (incarnation, position)
     }
@@ -162,10 +162,10 @@ impl StepContext<'_> {
         // raises the counter `incarnation` to at least its own nonce.
         let nonce = incarnation.saturating_add(1);
         let persistent = PersistentState::Replica(self.replica.durable.clone());
-        if let Some(PersistentState::InDoubt { durable, nonce }) =
-            self.policy.doubts(&persistent, true, nonce)
+        if let Some(PersistentState::Recovering { durable, nonce }) =
+            self.policy.begin_recovery(&persistent, true, nonce)
         {
-            (self.replica.durable, self.replica.doubt) = (durable, Some(nonce));
+            (self.replica.durable, self.replica.recovering) = (durable, Some(nonce));
             self.keep(SyncPolicy::BeforeRelease);
             self.skip_impossible_recovery();
             self.register();
@@ -174,10 +174,10 @@ impl StepContext<'_> {
 
     /// Ends a recovery at once if the settings trust every disk. Part of rule 6.1.
     pub(crate) fn skip_impossible_recovery(&mut self) {
-        if self.replica.doubt.is_none() || self.policy.recovers() {
+        if self.replica.recovering.is_none() || self.policy.recovers() {
             return;
         }
-        self.replica.doubt = None;
+        self.replica.recovering = None;
         if self.policy.owns_epochs() {
             // A leader that resumed its epoch would write new entries under the ids of lost ones.
             self.replica.durable.vote = None;
@@ -189,7 +189,7 @@ impl StepContext<'_> {
     /// is recovering from data loss. `safeguard` names the restriction, which only the model
     /// checker can switch off.
     pub(crate) fn withholds_during_recovery(&self, safeguard: Safeguard) -> bool {
-        self.replica.doubt.is_some() && self.policy.has(safeguard)
+        self.replica.recovering.is_some() && self.policy.has(safeguard)
     }
 
     /// Ends the recovery from data loss, once the entry that the leader appended for this recovery
@@ -200,8 +200,8 @@ impl StepContext<'_> {
     ///
     /// # Rule 6.2: While recovering, instead of answering `Appended`
     /// 1. The recovery is complete if the client table of `exposed` has this replica's recovery
-    ///    entry with the nonce in `doubt`, and the entry at `commit_position` has the current
-    ///    `epoch`. In that case, clear `doubt`, persist, and answer `Appended`.
+    ///    entry with the nonce in `recovering`, and the entry at `commit_position` has the current
+    ///    `epoch`. In that case, clear `recovering`, persist, and answer `Appended`.
     /// 2. Otherwise answer `AppendedInDoubt`, with the nonce and the position that `Appended` would
     ///    have had.
     ///
@@ -210,7 +210,9 @@ impl StepContext<'_> {
     /// 2. On `Confirm`, *follow* the sender, but do not answer.
     /// 3. Drop a `PreVote` or `RequestVote` without adopting its epoch.
     pub(crate) fn end_recovery(&mut self) {
-        let Some(nonce) = self.replica.doubt.filter(|_| !self.policy.readmits()) else { return };
+        let Some(nonce) = self.replica.recovering.filter(|_| !self.policy.readmits()) else {
+            return;
+        };
         let committed = self.replica.commit_position;
         let returned = self.replica.exposed.answered(ClientId::of(self.me));
         let is_told = returned
@@ -219,7 +221,7 @@ impl StepContext<'_> {
             && self.replica.durable.log.epoch_at(committed) == Some(self.replica.durable.epoch);
         let is_any_enough = !self.policy.has(Safeguard::FreshEntryAwaited);
         if is_told || is_any_enough && committed > self.replica.durable.log.base().position {
-            self.replica.doubt = None;
+            self.replica.recovering = None;
             self.persist(SyncPolicy::BeforeRelease);
         }
     }

@@ -49,7 +49,7 @@ impl StepContext<'_> {
     /// # Rule 6.10: On message `Readmit`
     /// 1. Drop the message, without adopting its epoch, unless this replica is recovering and has
     ///    the message's `epoch` and `incarnation`.
-    /// 2. Clear `doubt`, persist, and answer `Appended` with `m.position`.
+    /// 2. Clear `recovering`, persist, and answer `Appended` with `m.position`.
     pub(crate) fn on_readmit(
         &mut self,
         leader: ReplicaId,
@@ -59,11 +59,11 @@ impl StepContext<'_> {
     ) {
         let durable = &self.replica.durable;
         let is_current = (durable.epoch, durable.incarnation) == (epoch, incarnation);
-        if self.replica.doubt.is_none() || !is_current {
+        if self.replica.recovering.is_none() || !is_current {
             // ignored: the recovery is over, or the leader has judged another one.
             return;
         }
-        self.replica.doubt = None;
+        self.replica.recovering = None;
         self.persist(SyncPolicy::BeforeRelease);
         self.send(leader, Message::Appended { epoch, position, incarnation });
     }

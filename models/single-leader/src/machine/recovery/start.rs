@@ -87,7 +87,7 @@ impl Replica {
             leader: None,
             contact: Contact::None,
             promised_at: now,
-            doubt: None,
+            recovering: None,
             role: Role::Follower,
             durable,
         }

@@ -96,11 +96,11 @@ impl StepContext<'_> {
         // The message being answered may have committed the entry that ends the recovery.
         self.end_recovery();
         let incarnation = self.replica.durable.incarnation;
-        let message = match self.replica.doubt.filter(|_| self.policy.has(Safeguard::NoAckInDoubt))
-        {
-            Some(nonce) => Message::AppendedInDoubt { epoch, position, incarnation, nonce },
-            None => Message::Appended { epoch, position, incarnation },
-        };
+        let message =
+            match self.replica.recovering.filter(|_| self.policy.has(Safeguard::NoAckInDoubt)) {
+                Some(nonce) => Message::AppendedInDoubt { epoch, position, incarnation, nonce },
+                None => Message::Appended { epoch, position, incarnation },
+            };
         self.send(to, message);
     }
 

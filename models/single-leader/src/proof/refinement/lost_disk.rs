@@ -1,6 +1,6 @@
-//! Translates the steps of a recovery from lost data (`doubt` in the code) into actions of the
-//! theorem `raft-recovery`. It covers the start and the end of a recovery, and records for each
-//! vote which log the candidate had when it asked for that vote.
+//! Translates the steps of a recovery from lost data into actions of the theorem `raft-recovery`.
+//! It covers the start and the end of a recovery, and records for each vote which log the candidate
+//! had when it asked for that vote.
 
 use holdfast_cluster::Handled;
 use holdfast_contract::protocol::Input;
@@ -18,7 +18,7 @@ fn either(step: &Handled<'_, SingleLeader>, holds: impl Fn(Machine<'_>) -> bool)
     [step.before, step.after].into_iter().filter_map(Machine::of).any(holds)
 }
 
-/// Whether the replica is in doubt before or after the step.
+/// Whether the replica is recovering before or after the step.
 pub(super) fn is_involved(step: &Handled<'_, SingleLeader>) -> bool {
     either(step, |machine| machine.nonce.is_some())
 }
@@ -58,7 +58,7 @@ impl Things<'_> {
         }
     }
 
-    /// The arguments with which the doubt of `nonce` ends at the commit index.
+    /// The arguments with which the recovery of `nonce` ends at the commit index.
     pub(super) fn rejoining(&mut self, is: Machine<'_>, nonce: u64) -> [Thing; 2] {
         let committed = is.committed().unwrap_or(is.durable.log.base());
         let (entry, named) = (self.entry(committed), self.nonce(nonce));
@@ -72,7 +72,7 @@ impl Things<'_> {
     pub(super) fn show_recovery(&mut self, side: Side, machine: Machine<'_>) {
         let (me, Machine { durable, synced, .. }) = (self.me, machine);
         if let Some(nonce) = machine.nonce.map(|nonce| self.nonce(nonce)) {
-            self.account.show(side, "doubts", &[me, nonce]);
+            self.account.show(side, "recovering", &[me, nonce]);
         }
         if let Some(candidate) = synced.vote.map(|id| self.replica(id)) {
             let epoch = self.epoch(synced.epoch);

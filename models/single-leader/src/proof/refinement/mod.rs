@@ -149,7 +149,7 @@ struct Machine<'a> {
     /// The state in memory, or else what is written.
     durable: &'a Durable,
     synced: &'a Durable,
-    /// The nonce of its doubt, by its disk.
+    /// The nonce of its recovery, by its disk.
     nonce: Option<u64>,
 }
 
@@ -162,7 +162,7 @@ impl<'a> Machine<'a> {
         });
         let written = place.disk.written.as_deref().and_then(PersistentState::durable)?;
         let synced = place.disk.synced.as_deref().and_then(PersistentState::durable)?;
-        let nonce = place.disk.synced.as_deref().and_then(PersistentState::doubt);
+        let nonce = place.disk.synced.as_deref().and_then(PersistentState::recovering);
         Some(Self { replica, durable: replica.map_or(written, |it| &it.durable), synced, nonce })
     }
 

@@ -46,7 +46,7 @@ pub(super) fn take(
 fn stored(place: &Place<SingleLeader>) -> Option<&Registry> {
     match place.disk.synced.as_deref()? {
         PersistentState::Controller(registry) => Some(registry),
-        PersistentState::Replica(_) | PersistentState::InDoubt { .. } => None,
+        PersistentState::Replica(_) | PersistentState::Recovering { .. } => None,
     }
 }
 

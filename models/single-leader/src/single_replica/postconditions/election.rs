@@ -41,7 +41,8 @@ impl Postconditions<'_> {
     }
 
     pub(super) fn may_vote(&self) -> bool {
-        self.was.doubt.is_none() && !is_promised(self.policy, self.was, self.step.before.reading())
+        self.was.recovering.is_none()
+            && !is_promised(self.policy, self.was, self.step.before.reading())
     }
 
     /// The voters, and the replicas whose removal may be undone.

@@ -12,10 +12,10 @@ impl Postconditions<'_> {
     pub(super) fn follows(&self, from: ReplicaId, message: &Message) -> Verdict {
         let (was, is) = (self.was, self.is);
         if let Message::Readmit { epoch, position, incarnation } = *message {
-            let ends = was.doubt.is_some()
+            let ends = was.recovering.is_some()
                 && (epoch, incarnation) == (was.durable.epoch, was.durable.incarnation);
             let answer = Message::Appended { epoch, position, incarnation };
-            let has_ended = is.doubt.is_none() && self.step.sent_to(from).eq([&answer]);
+            let has_ended = is.recovering.is_none() && self.step.sent_to(from).eq([&answer]);
             let is_right = if ends { has_ended } else { was == is && self.step.sent.is_empty() };
             return demand(is_right, "end the recovery that the leader has judged, and no other");
         }
@@ -24,15 +24,16 @@ impl Postconditions<'_> {
             let may_be_refilled = self.policy.rejoin == Rejoin::Trusted
                 && self.policy.controller().is_none()
                 && was.durable.log.last_id().epoch < epoch;
-            let is_reused =
-                (was.doubt.is_some() || may_be_refilled) && own.0 == incarnation && position.0 > 0;
+            let is_reused = (was.recovering.is_some() || may_be_refilled)
+                && own.0 == incarnation
+                && position.0 > 0;
             let has_forgotten =
                 epoch == was.durable.epoch && (own < (incarnation, position) || is_reused);
             let recovers =
                 self.policy.rejoin != Rejoin::Trusted || self.policy.controller().is_some();
             let nonce = recovers.then_some(incarnation + 1);
             demand(
-                is.doubt == if has_forgotten { nonce } else { was.doubt },
+                is.recovering == if has_forgotten { nonce } else { was.recovering },
                 "begin recovery exactly if the leader's reminder shows that its disk has lost data",
             )?;
             return demand(
@@ -77,7 +78,7 @@ impl Postconditions<'_> {
         commit: LogPosition,
     ) -> Verdict {
         let (log, end) = (&self.is.durable.log, previous.position.plus(entries.len()));
-        let (own, doubt) = (self.is.durable.incarnation, self.is.doubt);
+        let (own, recovering) = (self.is.durable.incarnation, self.is.recovering);
         let answer = self.step.sent_to(leader).find(|it| {
             matches!(
                 it,
@@ -88,12 +89,12 @@ impl Postconditions<'_> {
         });
         let acknowledged = match answer {
             Some(&Message::Appended { position, incarnation, .. })
-                if (incarnation, None) == (own, doubt) =>
+                if (incarnation, None) == (own, recovering) =>
             {
                 position
             }
             Some(&Message::AppendedInDoubt { position, incarnation, nonce, .. })
-                if (incarnation, Some(nonce)) == (own, doubt) =>
+                if (incarnation, Some(nonce)) == (own, recovering) =>
             {
                 position
             }

@@ -43,7 +43,7 @@ pub(super) fn are_done(step: &Handled<'_, SingleLeader>) -> Verdict {
     if let Some(Input::Request { from, request }) = step.input {
         let reply = step.reply_to(*from, request.id);
         demand(leads(was) || reply.is_some(), "answer a client")?;
-        let has_copy = was.doubt.is_none() && was.members.contains(step.me);
+        let has_copy = was.recovering.is_none() && was.members.contains(step.me);
         let refuses = reply.is_some_and(|it| matches!(it.outcome, Outcome::Refused(_)));
         demand(
             leads(was) || has_copy || refuses,

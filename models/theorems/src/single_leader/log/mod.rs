@@ -101,7 +101,7 @@ state! {
 
         // Of `raft-recovery` alone. The first two are a replica's own.
         /// {replica} doubts its disk, by {nonce}
-        doubts(replica: Replica, nonce: Nonce),
+        recovering(replica: Replica, nonce: Nonce),
         /// the vote of {replica} in its {epoch} is for {candidate}
         chose(replica: Replica, epoch: Epoch, candidate: Replica),
         /// {replica} voted in {epoch} for {candidate} with a log that ends with {last}

@@ -1,5 +1,5 @@
 //! Proves that Raft with fixed members stays safe even if any number of disks lose synced data. A
-//! replica with such a disk must neither vote nor acknowledge while it recovers (`doubt` in the
+//! replica with such a disk must neither vote nor acknowledge while it recovers (`recovery` in the
 //! code). Its recovery ends once the other replicas have committed a new entry, without counting
 //! the recovering replica. Compare Michael and others, *Recovering Shared Objects Without Stable
 //! Storage*, 2017.
@@ -27,7 +27,7 @@ use super::outline::{HEADINGS, TERMS};
 use super::vocabulary::*;
 
 /// The relations of this theorem alone that belong to their first argument.
-pub const OWN: &[&str] = &["doubts", "chose"];
+pub const OWN: &[&str] = &["recovering", "chose"];
 
 fixed! {
     /// The set is a majority of the members.
@@ -50,7 +50,7 @@ pub const RAFT_RECOVERY: Theorem = Theorem {
         let usual = &Safeguards::all();
         let held_back = |name, safeguard| {
             move |action: Action| {
-                let is_trusted = |n| safeguards.demand(safeguard, !s.is_in_doubt(n));
+                let is_trusted = |n| safeguards.demand(safeguard, !s.is_recovering(n));
                 if action.name.starts_with(name) { action.only_if(is_trusted) } else { action }
             }
         };
@@ -64,7 +64,7 @@ pub const RAFT_RECOVERY: Theorem = Theorem {
             replication.map(held_back("acknowledge:", "no-ack-in-doubt")).collect(),
             vec![arrival(s)],
             reads.map(held_back("confirm:", "no-confirmation-in-doubt")).collect(),
-            doubt(s, safeguards),
+            recovery(s, safeguards),
         ];
         let axioms = [epochs_and_entries(), axioms()].concat();
         System::from(Protocol { axioms, actions: actions.concat(), statements: statements::all })
@@ -100,7 +100,7 @@ fn start() -> Action {
 
 fn election(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     let granting = |Step { when, then }, (n, t, c, last)| Step {
-        when: when & safeguards.demand("no-vote-in-doubt", !s.is_in_doubt(n)),
+        when: when & safeguards.demand("no-vote-in-doubt", !s.is_recovering(n)),
         then: Logs { granted: s.granted.with((n, t, c, last)), ..then },
     };
     let lead = action(
@@ -162,7 +162,7 @@ fn leading(s: &Logs) -> Vec<Action> {
     ]
 }
 
-fn doubt(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
+fn recovery(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     let forget = action(
         "forget: the disk of {0} loses synced data, and reverts to {1} and a log that ends with {2}",
         |(n, t, last, k)| {
@@ -176,7 +176,7 @@ fn doubt(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
                     chose: s.chose.and(|(m, _, _)| !m.is(n)),
                     has: s.has.and(|(m, _)| !m.is(n)).or(is_held),
                     synced: s.synced.and(|(m, _)| !m.is(n)).or(is_held),
-                    doubts: s.doubts.and(|(m, _)| !m.is(n)).with((n, k)),
+                    recovering: s.recovering.and(|(m, _)| !m.is(n)).with((n, k)),
                     ..s.stepped_down(n)
                 },
             }
@@ -188,16 +188,16 @@ fn doubt(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
             forall(|e| implies(s.created(e), !records(e, k)))
         }),
         action("recall: the restored disk of {0} contains a vote for {1} in {2}", |(n, c, t)| {
-            Step { when: s.is_in_doubt(n) & !s.left(n, t), then: s.having_voted(n, t, c) }
+            Step { when: s.is_recovering(n) & !s.left(n, t), then: s.having_voted(n, t, c) }
         }),
         action(
             "rejoin: {0} ends its recovery, because it has synced {1}, which is committed",
             |(n, e, k)| Step {
-                when: s.doubts(n, k)
+                when: s.recovering(n, k)
                     & s.synced(n, e)
                     & s.committed(e)
                     & safeguards.demand("fresh-entry-awaited", records(e, k)),
-                then: Logs { doubts: s.doubts.and(|(m, _)| !m.is(n)), ..s.clone() },
+                then: Logs { recovering: s.recovering.and(|(m, _)| !m.is(n)), ..s.clone() },
             },
         )
         .obliged(),
@@ -205,7 +205,7 @@ fn doubt(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
 }
 
 impl Logs {
-    fn is_in_doubt(&self, replica: Replica) -> Formula {
-        exists(|k| self.doubts(replica, k))
+    fn is_recovering(&self, replica: Replica) -> Formula {
+        exists(|k| self.recovering(replica, k))
     }
 }

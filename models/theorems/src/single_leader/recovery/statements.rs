@@ -34,7 +34,9 @@ fn about_recovery(s: &Logs) -> Statements {
     vec![
         (
             "a replica has synced what it acknowledged, or is recovering, or the entry is dead",
-            forall(|(n, e)| implies(s.acked(n, e), s.synced(n, e) | s.is_in_doubt(n) | s.dead(e))),
+            forall(|(n, e)| {
+                implies(s.acked(n, e), s.synced(n, e) | s.is_recovering(n) | s.dead(e))
+            }),
         ),
         (
             "a voter still has its vote, unless it has left the epoch, is recovering, has an entry of that epoch, or the candidacy is doomed",
@@ -46,7 +48,7 @@ fn about_recovery(s: &Logs) -> Statements {
                 let is_ahead = exists(|e| s.synced(n, e) & epoch(e).is(t));
                 remembers & implies(s.won(n, t), s.spent(n, t))
                     | s.left(n, t)
-                    | s.is_in_doubt(n)
+                    | s.is_recovering(n)
                     | is_ahead
             }),
         ),
@@ -54,26 +56,26 @@ fn about_recovery(s: &Logs) -> Statements {
             "a replica that acknowledged an entry or elected a leader has left all older epochs, unless it is recovering",
             forall(|(n, t, e)| {
                 let has_acked = s.acked(n, e) & !s.dead(e) & before(t, epoch(e));
-                implies(has_acked | s.barred(n, t), s.left(n, t) | s.is_in_doubt(n))
+                implies(has_acked | s.barred(n, t), s.left(n, t) | s.is_recovering(n))
             }),
         ),
         (
             "a recovering replica has acknowledged and voted for no entry that records its return",
             forall(|(n, k, e, t, c)| {
                 let has_promised = s.acked(n, e) | s.granted(n, t, c, e);
-                implies(s.doubts(n, k) & has_promised, !records(e, k))
+                implies(s.recovering(n, k) & has_promised, !records(e, k))
             }),
         ),
         (
             "no leader that a replica has helped to depose can end that replica's recovery",
             forall(|(n, t, e, k)| {
-                let is_later = !s.created(e) | s.doubts(n, k) & records(e, k);
+                let is_later = !s.created(e) | s.recovering(n, k) & records(e, k);
                 implies(s.barred(n, t) & until(epoch(e), t) & is_later, s.dead(e))
             }),
         ),
         (
             "a recovering replica is neither a candidate nor a leader",
-            forall(|(n, t, k)| implies(s.doubts(n, k), !s.stands(n, t) & !s.leads(n, t))),
+            forall(|(n, t, k)| implies(s.recovering(n, k), !s.stands(n, t) & !s.leads(n, t))),
         ),
         (
             "a replica acknowledges only appended entries, and with each entry the part of its prefix that has the same epoch",

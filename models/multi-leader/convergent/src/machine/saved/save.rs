@@ -47,8 +47,10 @@ impl Fork {
     ///    and with the generation `nonce / 2¹⁶`. A context from the copy could
     ///    otherwise seem to cover updates of the lost disk. It is now outdated (rule 4.6).
     pub fn mark(self, me: ReplicaId, blank: &mut Durable) {
-        let (generation, first) =
-            (blank.doubt.map_or(0, Attempt::generation_floor), self.earliest.saturating_add(1));
+        let (generation, first) = (
+            blank.recovering.map_or(0, Attempt::generation_floor),
+            self.earliest.saturating_add(1),
+        );
         blank.incarnations.insert(Incarnation { replica: me, generation, first });
     }
 

@@ -13,8 +13,8 @@ use crate::{Convergent, Durable, Message, Replica, Timer, Told};
 
 /// How far `replica` is with its recovery.
 const fn standing(replica: &Replica) -> Standing {
-    let Durable { doubt, generations, .. } = replica.durable;
-    Standing { doubt, generations, recovery: replica.recovery }
+    let Durable { recovering, generations, .. } = replica.durable;
+    Standing { recovering, generations, recovery: replica.recovery }
 }
 
 /// A recovering replica asks the peers that have not answered in the current round.
@@ -88,7 +88,7 @@ impl Postconditions<'_> {
             "discard what a recovering replica reported earlier",
         )?;
         let is_lacking = |told: &Told| {
-            let mut origins = [from].into_iter().chain(is.durable.doubt.map(|_| step.me));
+            let mut origins = [from].into_iter().chain(is.durable.recovering.map(|_| step.me));
             origins.any(|it| is.durable.delivered.contains(told.delivered.next(it)))
         };
         let states = [was, is].map(|it| it.durable.told());
@@ -120,7 +120,7 @@ impl Postconditions<'_> {
             before.leads_to(after, step.others(), self.heard(), self.discards())?;
         let continues = is.durable.taken == is.durable.seen.latest(step.me)
             && is.durable.taken == is.durable.delivered.counter(step.me);
-        let has_ended = was.durable.doubt.is_some() && is.durable.doubt.is_none();
+        let has_ended = was.durable.recovering.is_some() && is.durable.recovering.is_none();
         demand(continues || !has_ended, "give its next update the id that follows its last one")?;
         let repeats = matches!(step.input, Some(Input::Timeout(Timer::Gossip)));
         if begins_a_round || repeats { asks(step, is) } else { Ok(()) }

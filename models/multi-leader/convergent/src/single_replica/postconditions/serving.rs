@@ -22,7 +22,7 @@ impl Postconditions<'_> {
             .answered
             .get(&client)
             .filter(|it| request.operation.is_update() && it.request >= request.id);
-        if was.durable.doubt.is_some() {
+        if was.durable.recovering.is_some() {
             return demand(
                 was == is && outcome == Some(&Outcome::Refused(Refusal::Behind)),
                 "refuse requests while it is recovering",
@@ -210,7 +210,7 @@ impl Postconditions<'_> {
     pub(super) fn gives(&self, to: ReplicaId, want: &Want) -> Verdict {
         let (me, [was, is]) =
             (self.step.me, [self.was, self.is].map(|it| cell(it, &want.key).counter));
-        let is_due = self.was.durable.doubt.is_none() && was.given(me, to) <= want.given;
+        let is_due = self.was.durable.recovering.is_none() && was.given(me, to) <= want.given;
         let own = u64::try_from(was.rights(me)).unwrap_or(0);
         let room = u64::MAX - was.given(me, to);
         let gifts = if is_due { want.lacking.min(own).min(room)..=own } else { 0..=0 };

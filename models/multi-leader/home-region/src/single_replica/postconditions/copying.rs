@@ -13,8 +13,8 @@ use crate::{Durable, HomeRegion, Message, ReadRule, Replica, Timer, Told};
 
 /// How far `replica` is with its recovery.
 const fn standing(replica: &Replica) -> Standing {
-    let Durable { doubt, generations, .. } = replica.durable;
-    Standing { doubt, generations, recovery: replica.recovery }
+    let Durable { recovering, generations, .. } = replica.durable;
+    Standing { recovering, generations, recovery: replica.recovery }
 }
 
 /// A recovering region asks the peers that have not answered in the current round.
@@ -68,7 +68,7 @@ impl Postconditions<'_> {
             join(&mut known, told);
             known.time = known.time.max(told.closed.get(&step.me).copied().unwrap_or(0));
         }
-        if is.durable.doubt.is_none() || self.policy.read != ReadRule::Snapshot {
+        if is.durable.recovering.is_none() || self.policy.read != ReadRule::Snapshot {
             known.closed.remove(&step.me);
         }
         known
@@ -103,7 +103,7 @@ impl Postconditions<'_> {
 
     pub(super) fn says_how_far(&self, to: ReplicaId) -> bool {
         let is = &self.is.durable;
-        if is.doubt.is_some() {
+        if is.recovering.is_some() {
             return !self.step.sent_to(to).any(|it| matches!(it, Message::Have { .. }));
         }
         self.step.tells(
@@ -160,13 +160,13 @@ impl Postconditions<'_> {
     /// The state that it may send if its disk holds `durable`.
     fn whole(&self, durable: &Durable) -> Told {
         let mut told = durable.told();
-        told.closed.extend(durable.doubt.is_none().then_some((self.step.me, durable.time)));
+        told.closed.extend(durable.recovering.is_none().then_some((self.step.me, durable.time)));
         told
     }
 
     pub(super) fn relays(&self, to: ReplicaId, silent: ReplicaId, applied: u64) -> Verdict {
         let is = &self.is.durable;
-        let is_wanted = is.doubt.is_none() && applied < is.applied(silent);
+        let is_wanted = is.recovering.is_none() && applied < is.applied(silent);
         let right = is_wanted.then(|| Message::Relay(self.whole(is)));
         demand(self.step.sent_to(to).eq(&right), "relay its state if and only if it has more")
     }
@@ -186,7 +186,7 @@ impl Postconditions<'_> {
         };
         let is_lacking = |told: &Told| {
             lacks(told, from)
-                || is.doubt.is_some() && lacks(told, self.step.me)
+                || is.recovering.is_some() && lacks(told, self.step.me)
                 || is.closed.get(&from).is_some_and(|closed| told.time < *closed)
                 || keeps_a_moved_key(told)
         };

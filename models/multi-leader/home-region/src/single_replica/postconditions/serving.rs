@@ -22,7 +22,7 @@ impl Postconditions<'_> {
     pub(super) fn serves(&self, asked: Asked<'_>) -> Verdict {
         let (Asked { client, request, by, epoch }, was) = (asked, &self.was.durable);
         let is_update = request.operation.is_update();
-        if was.doubt.is_some() {
+        if was.recovering.is_some() {
             return self.only_answers(
                 asked,
                 Some((Outcome::Refused(Refusal::Behind), 0)),

@@ -36,7 +36,7 @@ pub(super) fn are_done(step: &Handled<'_, Locking>) -> Verdict {
         demand(step.armed.contains(&Timer::Silence(*from)), "record that the sender is alive")?;
     }
     postconditions.helps()?;
-    if let Some(nonce) = was.durable.doubt {
+    if let Some(nonce) = was.durable.recovering {
         return postconditions.recovers(nonce);
     }
     postconditions.participates()?;

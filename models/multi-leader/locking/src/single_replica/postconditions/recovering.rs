@@ -10,9 +10,9 @@ use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
 use super::{Postconditions, Verdict};
 use crate::{Durable, Locking, Message, Replica, Timer, Told};
 
-/// A replica in doubt asks those that are silent in its phase.
+/// A recovering replica asks those that are silent in its phase.
 pub(super) fn asks(step: &Handled<'_, Locking>, is: &Replica) -> Verdict {
-    let Some(nonce) = is.durable.doubt else { return Ok(()) };
+    let Some(nonce) = is.durable.recovering else { return Ok(()) };
     let (question, done) = if is.recovery.disregarding == step.others() {
         (Message::Recover(nonce), is.recovery.told.keys().copied().collect())
     } else {
@@ -26,8 +26,8 @@ pub(super) fn asks(step: &Handled<'_, Locking>, is: &Replica) -> Verdict {
 }
 
 fn told(durable: &Durable) -> Told {
-    let Durable { time, cells, prepared, answered, doubt, .. } = durable.clone();
-    Told { is_in_doubt: doubt.is_some(), time, cells, prepared, answered }
+    let Durable { time, cells, prepared, answered, recovering, .. } = durable.clone();
+    Told { is_recovering: recovering.is_some(), time, cells, prepared, answered }
 }
 
 impl Postconditions<'_> {
@@ -44,7 +44,7 @@ impl Postconditions<'_> {
             }
             Some((from, Message::Recover(nonce))) => {
                 let may_answer =
-                    was.durable.doubt.is_none() || was.recovery.disregarding == step.others();
+                    was.durable.recovering.is_none() || was.recovery.disregarding == step.others();
                 let answers = step.tells([from], &Message::Recovered(*nonce, told(&was.durable)));
                 demand(answers == may_answer, "send its state once no replica has an earlier one")?;
                 demand(is.locks.is_empty(), "prepare nothing after it has sent its state")
@@ -63,7 +63,7 @@ impl Postconditions<'_> {
             Some(Input::Message { from, message: Message::Recovered(of, told) })
                 if *of == nonce
                     && was.recovery.disregarding == others
-                    && (*from > step.me || !told.is_in_doubt) =>
+                    && (*from > step.me || !told.is_recovering) =>
             {
                 right.recovery.told.insert(*from, told.clone());
             }
@@ -107,10 +107,10 @@ impl Postconditions<'_> {
         let (own, is) = (told(&self.was.durable), &self.is.durable);
         let is_later = states.values().all(|it| it.time <= is.time);
         demand(
-            is.doubt.is_none() && is_later && self.is.recovery == Default::default(),
+            is.recovering.is_none() && is_later && self.is.recovery == Default::default(),
             "finish its recovery with the latest logical time",
         )?;
-        let intact = Vec::from_iter(states.values().filter(|it| !it.is_in_doubt));
+        let intact = Vec::from_iter(states.values().filter(|it| !it.is_recovering));
         let Some(first) = intact.first() else {
             let all = || states.values().chain([&own]);
             let is_source = |state: &Told| {

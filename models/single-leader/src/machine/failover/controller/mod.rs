@@ -47,7 +47,7 @@ impl StepContext<'_> {
             Ordering::Greater => return self.detect_loss(registered),
             Ordering::Equal => {}
         }
-        if self.policy.controller().is_some() && self.replica.doubt.take().is_some() {
+        if self.policy.controller().is_some() && self.replica.recovering.take().is_some() {
             self.keep(SyncPolicy::BeforeRelease);
         }
         if !self.observe_epoch(registry.epoch) {
@@ -77,7 +77,7 @@ impl StepContext<'_> {
     /// Reports this replica's restart to the controller.
     pub(crate) fn register(&mut self) {
         let incarnation = self.replica.durable.incarnation;
-        let unclean = self.policy.may_forget() || self.replica.doubt.is_some();
+        let unclean = self.policy.may_forget() || self.replica.recovering.is_some();
         if let Some(controller) = self.policy.controller() {
             self.send(controller, Message::Register { incarnation, unclean });
         }

@@ -202,7 +202,7 @@ fn abstains(step: &StepContext<'_>) -> bool {
 ///   answers. The candidate would otherwise wait for `Decide`, and lose whenever the replica
 ///   spreads its epoch in the meantime. A candidate that has begun to recover does not win.
 fn abstains_in_recovery(step: &StepContext<'_>) -> bool {
-    step.policy.election == Election::BestReachable && step.replica.doubt.is_some()
+    step.policy.election == Election::BestReachable && step.replica.recovering.is_some()
 }
 
 /// Whether the log ends with an entry of the only member. That member commits alone, so it may

@@ -33,7 +33,7 @@ impl Failover for Promotion {
     ///   2.7), unless its disk is known to have lost data. It treats the end of its log as the
     ///   start of its epoch: `epoch_start := last_position`.
     fn on_restart(&self, step: &mut StepContext<'_>) {
-        let is_recovering = step.replica.doubt.is_some();
+        let is_recovering = step.replica.recovering.is_some();
         if step.policy.election == Election::Fenced || is_recovering || !has_led(step) {
             return step.become_follower();
         }
