@@ -15,24 +15,24 @@ const STEPS_A_STATE: usize = 10;
 const EAGER_STEPS: usize = 2_000_000;
 
 /// Runs `explore`, which searches `cluster` under `handle`. If the guided search violates a
-/// `promised` property first, the result has its trace, and ends with [`Cause::Violation`].
+/// `guaranteed` property first, the result has its trace, and ends with [`Cause::Violation`].
 pub fn beside(
     cluster: &AnyCluster,
-    promised: Vec<usize>,
+    guaranteed: Vec<usize>,
     handle: &SearchHandle,
     explore: impl FnOnce() -> Exploration,
 ) -> Exploration {
-    if promised.is_empty() {
+    if guaranteed.is_empty() {
         return explore();
     }
     let (mut guided, mut taken, (tell, hear)) =
         (Guided::new(cluster, Strategy::ALL, 0), 0, channel());
     handle.between_levels(Box::new(move |states, handle| {
-        if states < LARGE || promised.iter().any(|it| handle.has_violated(*it)) {
+        if states < LARGE || guaranteed.iter().any(|it| handle.has_violated(*it)) {
             return;
         }
         let due = (states * STEPS_A_STATE).min(EAGER_STEPS) + states / 4;
-        let walked = guided.advance((due as u64).saturating_sub(taken), &promised, handle);
+        let walked = guided.advance((due as u64).saturating_sub(taken), &guaranteed, handle);
         taken += walked.steps;
         if (walked.panicked.is_some() || !walked.violated.is_empty()) && tell.send(walked).is_ok() {
             handle.stop(Cause::Violation);

@@ -39,9 +39,9 @@ pub(crate) fn nearest_under(
     limits: &Limits,
 ) -> Judgement {
     let resources = limits.resources(std::iter::once(entry.tier), false);
-    let mut promised = entry.promised();
-    promised.retain(|it| *it == property && is_own() && !limits.full);
-    let judgement = entry.judgement(guided::beside(&entry.cluster, promised, handle, || {
+    let mut guaranteed = entry.guaranteed();
+    guaranteed.retain(|it| *it == property && is_own() && !limits.full);
+    let judgement = entry.judgement(guided::beside(&entry.cluster, guaranteed, handle, || {
         entry.cluster.explore(
             &Sought::Nearest(vec![property]),
             SearchOptions::with(limits.reductions()).threads(resources.threads),
@@ -49,7 +49,8 @@ pub(crate) fn nearest_under(
         )
     }));
     let mut outcome = Outcome { entry, judgement };
-    if entry.promised().contains(&property) && outcome.judgement.judged[property].trace.is_none() {
+    if entry.guaranteed().contains(&property) && outcome.judgement.judged[property].trace.is_none()
+    {
         too_large::cover(std::iter::once(&mut outcome), limits);
     }
     outcome.judgement

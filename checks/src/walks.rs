@@ -70,20 +70,20 @@ pub struct Walks {
 }
 
 /// Whether a property of the place with this index is guaranteed there.
-pub type Promised<'a> = &'a (dyn Fn(usize, &Statement) -> bool + Sync);
+pub type Guaranteed<'a> = &'a (dyn Fn(usize, &Statement) -> bool + Sync);
 
 /// Treats every property as guaranteed in every place.
-pub const EVERYWHERE: Promised<'static> = &|_, _| true;
+pub const EVERYWHERE: Guaranteed<'static> = &|_, _| true;
 
 /// Walks through `places` in turn until the handle is stopped, a handler panics, or all `sought`
 /// properties are violated. Only invariants and guarantees count: a walk cannot show that something
-/// never happens. A violation in a place where the property `is_promised` is preferred.
+/// never happens. A violation in a place where the property `is_guaranteed` is preferred.
 #[must_use]
 pub fn walk(
     places: &[AnyScenario],
     gait: Gait,
     sought: impl Fn(&Statement) -> bool,
-    is_promised: Promised<'_>,
+    is_guaranteed: Guaranteed<'_>,
     handle: &Arc<SearchHandle>,
 ) -> Walks {
     // With fewer places than threads, several walk in each.
@@ -107,7 +107,7 @@ pub fn walk(
     while !handle.is_stopped() && !interrupt::is_raised() {
         let before = walks.count;
         let open: Vec<_> =
-            (0..places.len()).map(|at| walks.open(places, at, &sought, is_promised)).collect();
+            (0..places.len()).map(|at| walks.open(places, at, &sought, is_guaranteed)).collect();
         let walk = |(at, share, walking): &(usize, u64, Mutex<Walking<'_>>)| {
             let (first, mut walking) = (
                 seed.wrapping_add(share * batch),
@@ -116,13 +116,13 @@ pub fn walk(
             (*at, walking(first..first.saturating_add(batch), gait.steps, &open[*at], handle))
         };
         for (at, walked) in on_threads(&walkers, gait.threads as usize, walk) {
-            walks.take(places, at, walked, is_promised);
+            walks.take(places, at, walked, is_guaranteed);
         }
         if let Some(guided) = guided.as_mut().filter(|_| walks.panicked.is_none()) {
             let steps = GUIDED_STEPS * batch * gait.steps as u64;
             let walked =
-                guided.advance(steps, &walks.open(places, 0, &sought, is_promised), handle);
-            walks.take(places, 0, walked, is_promised);
+                guided.advance(steps, &walks.open(places, 0, &sought, is_guaranteed), handle);
+            walks.take(places, 0, walked, is_guaranteed);
         }
         (seed, batch) = (seed.wrapping_add(shares as u64 * batch), largest.min(2 * batch));
         if walks.count == before || walks.panicked.is_some() {
@@ -139,17 +139,17 @@ pub fn walk_each(
     gait: Gait,
     count: u64,
     sought: impl Fn(&Statement) -> bool,
-    is_promised: Promised<'_>,
+    is_guaranteed: Guaranteed<'_>,
 ) -> Walks {
     let seeds = || gait.seed..gait.seed.saturating_add(count);
     let handle = Supervisor::new(u64::MAX).watch(Duration::MAX);
     let mut walks = Walks::default();
-    let open = |at| (at, Walks::default().open(places, at, &sought, is_promised));
+    let open = |at| (at, Walks::default().open(places, at, &sought, is_guaranteed));
     let open: Vec<_> = (0..places.len()).map(open).collect();
     let walk =
         |(at, open): &(usize, Vec<_>)| places[*at].cluster.walk(seeds(), gait.steps, open, &handle);
     for (at, walked) in on_threads(&open, gait.threads as usize, walk).into_iter().enumerate() {
-        walks.take(places, at, walked, is_promised);
+        walks.take(places, at, walked, is_guaranteed);
     }
     walks
 }
@@ -162,11 +162,11 @@ impl Walks {
         places: &[AnyScenario],
         at: usize,
         sought: impl Fn(&Statement) -> bool,
-        is_promised: Promised<'_>,
+        is_guaranteed: Guaranteed<'_>,
     ) -> Vec<usize> {
         let is_open = |statement: &Statement| {
             let is_news = |known: &Violation| {
-                !is_promised(known.place, statement) && is_promised(at, statement)
+                !is_guaranteed(known.place, statement) && is_guaranteed(at, statement)
             };
             statement.kind.is_safety()
                 && sought(statement)
@@ -182,7 +182,7 @@ impl Walks {
         places: &[AnyScenario],
         place: usize,
         walked: Walked,
-        is_promised: Promised<'_>,
+        is_guaranteed: Guaranteed<'_>,
     ) {
         let Walked { walks, steps, kinds, violated, panicked } = walked;
         self.panicked = self.panicked.take().or(panicked.map(|(seed, trace)| (place, seed, trace)));
@@ -191,7 +191,7 @@ impl Walks {
         self.kinds.extend(kinds);
         for (property, seed, trace) in violated {
             let statement = &places[place].claims[property].0;
-            let rank = |at, trace: &Trace| (!is_promised(at, statement), trace.length());
+            let rank = |at, trace: &Trace| (!is_guaranteed(at, statement), trace.length());
             let is_better =
                 |known: &Violation| rank(place, &trace) < rank(known.place, &known.trace);
             if self.found.get(statement.name).is_none_or(is_better) {

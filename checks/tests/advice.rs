@@ -1,4 +1,4 @@
-//! Tests of the search for a change that keeps a promise.
+//! Tests of the search for a change that keeps a guarantee.
 
 use std::time::Instant;
 

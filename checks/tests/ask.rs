@@ -81,8 +81,8 @@ fn among_many_replicas_convergence_is_judged_if_that_is_said() {
 fn what_nothing_could_have_broken_is_not_said_to_hold() {
     let asked = check(&["ask", "single-leader", "--replicas", "2", "--down", "1"]);
     assert_eq!((asked.code, asked.err.as_str()), (3, ""), "{}", asked.out);
-    for promise in [LOST, "linearizable", "quiet-means-converged"] {
-        assert!(answer(&asked, promise).contains("never exercised"), "{}", asked.out);
+    for guarantee in [LOST, "linearizable", "quiet-means-converged"] {
+        assert!(answer(&asked, guarantee).contains("never exercised"), "{}", asked.out);
     }
     assert!(answer(&asked, "an-update-is-acknowledged").contains("unreachable"), "{}", asked.out);
     // This invariant does not depend on acknowledgements.

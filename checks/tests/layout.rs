@@ -77,7 +77,7 @@ fn all_protocols_have_the_same_rooms() {
     for folder in folders {
         let mut found: Vec<_> = listed(&folder).iter().map(|path| name(path)).collect();
         // The sharded protocol has no theorem, no single-replica check and no generated scenarios.
-        let others = ["/proof", "/single_replica", "/promises.rs"];
+        let others = ["/proof", "/single_replica", "/guarantees.rs"];
         found.retain(|path| !others.iter().any(|room| path.ends_with(room)));
         let found = Vec::from_iter(found.iter().map(|path| path.trim_end_matches(".rs")));
         let rooms = ["check", "config", "definition", "lib", "machine", "scenarios"];

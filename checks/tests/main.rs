@@ -30,7 +30,7 @@ mod limits;
 mod own;
 mod panics;
 mod policies;
-mod promises;
+mod guarantees;
 mod prove;
 mod proved;
 mod quorums;

@@ -19,7 +19,7 @@ use crate::ask::limits::Limits;
 use crate::ask::{self, Attempt, Question, Subjects, Way, World};
 use crate::error::Failure;
 use crate::explore::AnyCluster;
-use crate::promised::{Promised, promised_if_checked};
+use crate::guaranteed::{Guaranteed, guaranteed_if_checked};
 use crate::proved::Proved;
 use crate::setting::{Setting, differences, read};
 
@@ -245,8 +245,8 @@ impl Configuration {
 
     /// Whether the configuration guarantees `property` when it faces `workload`.
     #[must_use]
-    pub fn promised(&self, property: &str, workload: Workload) -> Promised {
-        promised_if_checked(self.question.configured(), property, workload)
+    pub fn guaranteed(&self, property: &str, workload: Workload) -> Guaranteed {
+        guaranteed_if_checked(self.question.configured(), property, workload)
     }
 
     /// The scenarios for random walks: the generated ones, those with the workloads of handwritten

@@ -20,7 +20,7 @@ pub mod decision;
 pub mod explore;
 pub mod generated;
 pub mod invariants;
-pub mod promised;
+pub mod guaranteed;
 pub mod proved;
 mod scenario;
 mod setting;

@@ -6,8 +6,8 @@ use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Client, Cluster, Environment};
 use holdfast_prove::theorem::Theorem;
 
+use crate::guaranteed::Configured;
 use crate::invariants::NO_ACKNOWLEDGED_WRITE_IS_LOST;
-use crate::promised::Configured;
 
 /// A property, and the theorem by which it holds.
 pub type Proved = (&'static str, &'static Theorem);

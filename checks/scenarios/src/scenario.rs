@@ -164,14 +164,14 @@ impl AnyScenario {
 
     /// The indices of the guarantees and invariants that it claims to hold.
     #[must_use]
-    pub fn promised(&self) -> Vec<usize> {
-        let is_promised = |at: &usize| {
+    pub fn guaranteed(&self) -> Vec<usize> {
+        let is_guaranteed = |at: &usize| {
             matches!(
                 self.claims[*at],
                 (Statement { kind: Kind::Guarantee | Kind::Invariant, .. }, Verdict::Holds)
             )
         };
-        (0..self.claims.len()).filter(is_promised).collect()
+        (0..self.claims.len()).filter(is_guaranteed).collect()
     }
 
     /// A copy of this scenario that claims only its guarantees and its proof.

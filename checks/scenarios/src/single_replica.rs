@@ -52,12 +52,12 @@ fn scenario(
     let Alone { past, protocol, me, environment, mut properties, tier, .. } = case;
     let conditions = Conditions::of(environment, &[]);
     properties.retain(|property| {
-        let promises = definition.promises.iter();
+        let guarantees = definition.guarantees.iter();
         let mut about =
-            promises.filter(|it| it.properties.iter().any(|it| it.name == property.name));
+            guarantees.filter(|it| it.properties.iter().any(|it| it.name == property.name));
         property.is_refinement()
             || about.clone().next().is_none()
-            || about.any(|promise| (promise.is_made)(&protocol, &conditions))
+            || about.any(|guarantee| (guarantee.is_made)(&protocol, &conditions))
     });
     let me = protocol.title(me).to_lowercase();
     let question = interned(&format!("Is {me} right, whatever its peers may say? {past}"));

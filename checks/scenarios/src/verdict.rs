@@ -27,7 +27,7 @@ pub enum Kind {
 impl Kind {
     /// Whether this kind states a requirement: a guarantee, an invariant or a liveness property.
     #[must_use]
-    pub const fn is_promise(self) -> bool {
+    pub const fn is_guarantee(self) -> bool {
         match self {
             Self::Guarantee | Self::Invariant | Self::Liveness => true,
             Self::Witness | Self::Foundation => false,

@@ -23,7 +23,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
 use crate::generated::holding_cells;
-use crate::promised::{Configured, Promised, of_columns, promised};
+use crate::guaranteed::{Configured, Guaranteed, guaranteed, of_columns};
 use holdfast_cluster::definition::Roles;
 use menu::Menu;
 pub use scope::Depth;
@@ -150,7 +150,7 @@ impl Workloads {
     ) -> Vec<Property<Erased>> {
         let Workload { environment, clients } = workload;
         let under = Conditions::of(environment, clients);
-        let made = definition.promises.iter().filter(|it| (it.is_made)(protocol, &under));
+        let made = definition.guarantees.iter().filter(|it| (it.is_made)(protocol, &under));
         let answers = made.flat_map(|it| &it.properties).find(|it| it.name == ANSWERS_ARE_ALLOWED);
         let mut asks = clients.iter().flat_map(Client::asks);
         let is_plain = asks.all(|it| matches!(it, Ask::Write(..) | Ask::Delete(_) | Ask::Read(_)));
@@ -163,11 +163,11 @@ impl Workloads {
         let invariants =
             [DURABILITY, INTERSECTION, CONVERGENCE].into_iter().filter_map(|(name, _)| {
                 let shared = definition.invariants.iter().find(|it| it.name == name);
-                let is_promised =
-                    || promised((definition, protocol), name, workload) == Promised::Here;
+                let is_guaranteed =
+                    || guaranteed((definition, protocol), name, workload) == Guaranteed::Here;
                 cell(name)
                     .filter(|_| is_plain || definition.is_own)
-                    .or(shared.filter(|_| is_promised()))
+                    .or(shared.filter(|_| is_guaranteed()))
             });
         let invariants = invariants.filter(|_| self.has_invariants);
         let fresh = cell(FRESH).filter(|_| is_plain);

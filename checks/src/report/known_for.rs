@@ -32,11 +32,11 @@ fn of_a_trial(entry: &AnyScenario) -> Option<usize> {
 }
 
 fn chosen(claims: &[(Statement, Verdict)]) -> usize {
-    let promises = || claims.iter().enumerate().filter(|(_, (what, _))| what.kind.is_promise());
+    let guarantees = || claims.iter().enumerate().filter(|(_, (what, _))| what.kind.is_guarantee());
     let violated =
-        promises().rfind(|(_, (_, claimed))| matches!(claimed, Verdict::Violated { .. }));
+        guarantees().rfind(|(_, (_, claimed))| matches!(claimed, Verdict::Violated { .. }));
     let unreachable = || claims.iter().position(|(_, claimed)| *claimed == Verdict::Unreachable);
-    let last = || match promises().collect::<Vec<_>>().as_slice() {
+    let last = || match guarantees().collect::<Vec<_>>().as_slice() {
         [(only, (what, _))] if what.kind == Kind::Guarantee => Some(*only),
         [] | [_] => None,
         [.., (last, _)] => Some(*last),

@@ -55,13 +55,13 @@ impl Caller for Batch<'_> {
     fn decisive(&self, job: usize) -> Vec<usize> {
         let entry = self.entries[job];
         let is_excluded = |at: &usize| {
-            entry.claims[*at].1 == Verdict::Unreachable || entry.promised().contains(at)
+            entry.claims[*at].1 == Verdict::Unreachable || entry.guaranteed().contains(at)
         };
         (0..entry.claims.len()).filter(is_excluded).collect()
     }
 
     fn guided(&self, job: usize) -> Vec<usize> {
-        if self.is_guided { self.entries[job].promised() } else { Vec::new() }
+        if self.is_guided { self.entries[job].guaranteed() } else { Vec::new() }
     }
 
     fn reductions(&self) -> Reductions {

@@ -19,7 +19,7 @@ const MOST_NAMED: usize = 3;
 const CHECKS: [(&str, &str); 10] = [
     ("check", "properties"),
     ("consistency", "guarantees"),
-    ("promises", "the conditions under which guarantees are claimed"),
+    ("guarantees", "the conditions under which guarantees are claimed"),
     ("cluster", "the model of the cluster"),
     ("refinement", "the refinement mapping"),
     ("postconditions", "postconditions"),

@@ -37,10 +37,10 @@ fn each_strategy_finds_a_deep_bug_with_a_trace_that_the_cluster_repeats() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_guided_search_violates_nothing_that_holds_in_all_states() {
     const STEPS: u64 = 60_000;
-    let is_checked = |it: &AnyScenario| it.promised().len() > 3;
+    let is_checked = |it: &AnyScenario| it.guaranteed().len() > 3;
     for (entry, _) in few(of_size(500..20_000).filter(|(it, _)| is_checked(it)), 20) {
         let mut guided = Guided::new(&entry.cluster, Strategy::ALL, 0);
-        let walked = supervised(|handle| guided.advance(STEPS, &entry.promised(), handle));
+        let walked = supervised(|handle| guided.advance(STEPS, &entry.guaranteed(), handle));
         assert!(
             walked.steps >= STEPS && walked.violated.is_empty() && walked.panicked.is_none(),
             "{}",

@@ -110,9 +110,9 @@ fn chaos(mut processes: Processes, rounds: u64, seed: u64, mut judge: impl FnMut
     assert!(answered * 2 > asked, "{answered} of {asked} answered: nothing was put to the test");
 }
 
-fn kept(processes: Processes, promised: Guarantee, rounds: u64, seed: u64) {
+fn kept(processes: Processes, guaranteed: Guarantee, rounds: u64, seed: u64) {
     chaos(processes, rounds, seed, |at, history| {
-        assert!(promised.holds(history), "round {at}: {history:#?}");
+        assert!(guaranteed.holds(history), "round {at}: {history:#?}");
     });
 }
 

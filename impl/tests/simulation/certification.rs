@@ -17,7 +17,7 @@ fn usual() -> Certification {
 }
 
 /// Configurations with names and guarantees.
-pub(crate) fn promised() -> Vec<(&'static str, Certification, &'static [Guarantee])> {
+pub(crate) fn guaranteed() -> Vec<(&'static str, Certification, &'static [Guarantee])> {
     let certificate = Certificate::ReadsAndWrites;
     let reads_too = Certification { certificate, ..usual() };
     let barrier = Certification { snapshot: SnapshotRule::Barrier, ..reads_too };
@@ -41,9 +41,9 @@ pub(crate) fn promised() -> Vec<(&'static str, Certification, &'static [Guarante
 
 pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
     crate::simulation::assert_each(seeds, |seed| {
-        let mut configurations = promised().into_iter();
-        configurations.find_map(|(name, policy, promised)| {
-            crate::simulation::broken(seed, name, policy, promised)
+        let mut configurations = guaranteed().into_iter();
+        configurations.find_map(|(name, policy, guaranteed)| {
+            crate::simulation::broken(seed, name, policy, guaranteed)
         })
     });
 }
@@ -70,7 +70,7 @@ fn certifying_write_sets_only_is_not_serializable() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn without_a_barrier_reads_are_not_linearizable() {
-    let (_, policy, _) = promised().remove(1);
+    let (_, policy, _) = guaranteed().remove(1);
     let is_broken = |seed: u64| {
         let plan = Plan::random(seed, policy);
         matches!(judge::judged(&plan, &[Guarantee::Linearizable]), Verdict::Broken(_))

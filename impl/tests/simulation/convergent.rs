@@ -15,7 +15,7 @@ use crate::simulation::plan::{Plan, of_registers};
 
 /// Configurations with names and guarantees. All of them guarantee that no update takes effect
 /// twice, that replicas converge, and that no acknowledged update is missing.
-pub(crate) fn promised() -> Vec<(&'static str, Convergent, &'static [Guarantee])> {
+pub(crate) fn guaranteed() -> Vec<(&'static str, Convergent, &'static [Guarantee])> {
     const ONCE: &[Guarantee] = &[Guarantee::ExactlyOnce];
     let usual = Convergent::keeping_all(3);
     vec![
@@ -42,9 +42,9 @@ pub(crate) fn promised() -> Vec<(&'static str, Convergent, &'static [Guarantee])
 
 pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
     crate::simulation::assert_each(seeds, |seed| {
-        let mut configurations = promised().into_iter();
-        configurations.find_map(|(name, policy, promised)| {
-            crate::simulation::broken(seed, name, policy, promised)
+        let mut configurations = guaranteed().into_iter();
+        configurations.find_map(|(name, policy, guaranteed)| {
+            crate::simulation::broken(seed, name, policy, guaranteed)
         })
     });
 }

@@ -8,7 +8,7 @@ use crate::simulation::plan::Plan;
 
 /// Configurations with names and their guarantees for clients that send session tokens. No region
 /// takes over, so no home is wrongly replaced.
-pub(crate) fn promised() -> Vec<(&'static str, HomeRegion, &'static [Guarantee])> {
+pub(crate) fn guaranteed() -> Vec<(&'static str, HomeRegion, &'static [Guarantee])> {
     const LINEARIZABLE: &[Guarantee] = &[Guarantee::Linearizable];
     const SESSIONS: &[Guarantee] = &[Guarantee::ReadYourWrites, Guarantee::MonotonicReads];
     let fixed = HomeRegion::fixed(3);
@@ -26,9 +26,9 @@ pub(crate) fn promised() -> Vec<(&'static str, HomeRegion, &'static [Guarantee])
 
 pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
     crate::simulation::assert_each(seeds, |seed| {
-        let mut configurations = promised().into_iter();
-        configurations.find_map(|(name, policy, promised)| {
-            crate::simulation::broken(seed, name, policy, promised)
+        let mut configurations = guaranteed().into_iter();
+        configurations.find_map(|(name, policy, guaranteed)| {
+            crate::simulation::broken(seed, name, policy, guaranteed)
         })
     });
 }

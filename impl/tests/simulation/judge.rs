@@ -34,34 +34,38 @@ pub(crate) fn history<P: Subject>(plan: &Plan<P>) -> History {
     world.history.clone()
 }
 
-/// Checks only whether the history satisfies the guarantees in `promised`.
-pub(crate) fn judged<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
-    match broken(plan, &history(plan), promised) {
+/// Checks only whether the history satisfies the guarantees in `guaranteed`.
+pub(crate) fn judged<P: Subject>(plan: &Plan<P>, guaranteed: &[Guarantee]) -> Verdict {
+    match broken(plan, &history(plan), guaranteed) {
         None => Verdict::Kept,
         Some(reason) => Verdict::Broken(reason),
     }
 }
 
-fn broken<P: Subject>(plan: &Plan<P>, history: &History, promised: &[Guarantee]) -> Option<String> {
-    P::judged(plan, history, promised).into_iter().find_map(|(history, promised)| {
-        let guarantee = promised.iter().find(|guarantee| !guarantee.holds(&history))?;
+fn broken<P: Subject>(
+    plan: &Plan<P>,
+    history: &History,
+    guaranteed: &[Guarantee],
+) -> Option<String> {
+    P::judged(plan, history, guaranteed).into_iter().find_map(|(history, guaranteed)| {
+        let guarantee = guaranteed.iter().find(|guarantee| !guarantee.holds(&history))?;
         Some(told(*guarantee, &history))
     })
 }
 
 /// Checks a whole run: replicas with intact disks start, clients finish after the last fault,
-/// replicas converge, the history satisfies the guarantees in `promised`, and the traces are one
+/// replicas converge, the history satisfies the guarantees in `guaranteed`, and the traces are one
 /// run of the cluster.
-pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
+pub(crate) fn run<P: Subject>(plan: &Plan<P>, guaranteed: &[Guarantee]) -> Verdict {
     shapes::forget();
-    let verdict = catch_unwind(AssertUnwindSafe(|| run_unguarded(plan, promised)));
+    let verdict = catch_unwind(AssertUnwindSafe(|| run_unguarded(plan, guaranteed)));
     match (verdict, shapes::unlisted(&plan.policy)) {
         (Ok(Verdict::Kept), Some(reason)) => Verdict::Broken(reason),
         (verdict, _) => verdict.unwrap_or_else(|_| Verdict::Broken("panic: see above".to_owned())),
     }
 }
 
-fn run_unguarded<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
+fn run_unguarded<P: Subject>(plan: &Plan<P>, guaranteed: &[Guarantee]) -> Verdict {
     let fails = |reason: String| Verdict::Broken(reason);
     let mut world = Simulation::new(plan);
     if plan.clients.is_empty() {
@@ -72,7 +76,7 @@ fn run_unguarded<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict 
     if let Some(reason) = world.violation.take() {
         return fails(reason);
     }
-    if let Some(reason) = broken(plan, &world.history, promised) {
+    if let Some(reason) = broken(plan, &world.history, guaranteed) {
         return fails(reason);
     }
     if let Some(value) = refused_and_read(&world.history) {

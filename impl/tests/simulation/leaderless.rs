@@ -12,7 +12,7 @@ use crate::simulation::site::Site;
 use crate::simulation::terms;
 
 /// Configurations with names and guarantees. All use anti-entropy, so that replicas converge.
-pub(crate) fn promised() -> Vec<(&'static str, Leaderless, &'static [Guarantee])> {
+pub(crate) fn guaranteed() -> Vec<(&'static str, Leaderless, &'static [Guarantee])> {
     const LINEARIZABLE: &[Guarantee] = &[Guarantee::Linearizable];
     let majority = Leaderless { anti_entropy: AntiEntropy::Ranges, ..Leaderless::majority(3) };
     vec![
@@ -47,9 +47,9 @@ pub(crate) fn promised() -> Vec<(&'static str, Leaderless, &'static [Guarantee])
 
 pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
     crate::simulation::assert_each(seeds, |seed| {
-        let mut configurations = promised().into_iter();
-        configurations.find_map(|(name, policy, promised)| {
-            crate::simulation::broken(seed, name, policy, promised)
+        let mut configurations = guaranteed().into_iter();
+        configurations.find_map(|(name, policy, guaranteed)| {
+            crate::simulation::broken(seed, name, policy, guaranteed)
         })
     });
 }
@@ -79,10 +79,10 @@ fn reads_of_one_replica_are_not_linearizable() {
 /// take that into account.
 #[test]
 fn requests_with_smaller_quorums_have_weaker_guarantees() {
-    let (_, majority, promised) = promised()[0];
+    let (_, majority, guaranteed) = guaranteed()[0];
     let broken = (0..200).filter(|seed| {
         let history = judge::history(&Plan::random(*seed, majority));
-        promised.iter().any(|guarantee| !guarantee.holds(&history))
+        guaranteed.iter().any(|guarantee| !guarantee.holds(&history))
     });
     assert_eq!(broken.take(4).count(), 4);
 }

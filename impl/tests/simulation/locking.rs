@@ -7,7 +7,7 @@ use crate::simulation::judge::{self, Verdict};
 use crate::simulation::plan::Plan;
 
 /// Configurations with names and guarantees.
-pub(crate) fn promised() -> Vec<(&'static str, Locking, &'static [Guarantee])> {
+pub(crate) fn guaranteed() -> Vec<(&'static str, Locking, &'static [Guarantee])> {
     const LINEARIZABLE: &[Guarantee] = &[Guarantee::Linearizable];
     let usual = Locking::wait_die(3);
     let life = LockLife::Ticks(100);
@@ -21,9 +21,9 @@ pub(crate) fn promised() -> Vec<(&'static str, Locking, &'static [Guarantee])> {
 
 pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
     crate::simulation::assert_each(seeds, |seed| {
-        let mut configurations = promised().into_iter();
-        configurations.find_map(|(name, policy, promised)| {
-            crate::simulation::broken(seed, name, policy, promised)
+        let mut configurations = guaranteed().into_iter();
+        configurations.find_map(|(name, policy, guaranteed)| {
+            crate::simulation::broken(seed, name, policy, guaranteed)
         })
     });
 }

@@ -89,8 +89,8 @@ fn sample() -> Range<u64> {
 
 fn assert_kept(seeds: Range<u64>) {
     assert_each(seeds, |seed| {
-        let promised = &[Guarantee::Linearizable];
-        linearizable().into_iter().find_map(|(name, policy)| broken(seed, name, policy, promised))
+        let guaranteed = &[Guarantee::Linearizable];
+        linearizable().into_iter().find_map(|(name, policy)| broken(seed, name, policy, guaranteed))
     });
 }
 
@@ -117,10 +117,15 @@ fn assert_each(
 }
 
 /// The shrunk violation of a guarantee by a seed, if there is one.
-fn broken<P: Subject>(seed: u64, name: &str, policy: P, promised: &[Guarantee]) -> Option<String> {
+fn broken<P: Subject>(
+    seed: u64,
+    name: &str,
+    policy: P,
+    guaranteed: &[Guarantee],
+) -> Option<String> {
     let plan = Plan::random(seed, policy);
-    let Verdict::Broken(reason) = judge::run(&plan, promised) else { return None };
-    let (plan, reason) = shrunk(plan, promised, reason);
+    let Verdict::Broken(reason) = judge::run(&plan, guaranteed) else { return None };
+    let (plan, reason) = shrunk(plan, guaranteed, reason);
     Some(format!("SEED={seed}, {name}: {reason}\n{}", plan.told()))
 }
 
@@ -142,15 +147,15 @@ fn many_seeds() {
     certification::assert_kept(first..first + count);
     home_region::assert_kept(first..first + count);
     locking::assert_kept(first..first + count);
-    let promised = [
+    let guaranteed = [
         linearizable().len(),
-        leaderless::promised().len(),
-        convergent::promised().len(),
-        certification::promised().len(),
-        home_region::promised().len(),
-        locking::promised().len(),
+        leaderless::guaranteed().len(),
+        convergent::guaranteed().len(),
+        certification::guaranteed().len(),
+        home_region::guaranteed().len(),
+        locking::guaranteed().len(),
     ];
-    let runs = count * promised.iter().sum::<usize>() as u64;
+    let runs = count * guaranteed.iter().sum::<usize>() as u64;
     let took = started.elapsed();
     let each_minute = count as f64 * 60.0 / took.as_secs_f64();
     println!("{runs} runs of {count} seeds from {first} in {took:?}: {each_minute:.0} a minute");

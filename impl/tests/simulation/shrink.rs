@@ -12,12 +12,12 @@ use crate::simulation::subject::Subject;
 /// A smaller plan that still fails, with its violation.
 pub(crate) fn shrunk<P: Subject>(
     plan: Plan<P>,
-    promised: &[Guarantee],
+    guaranteed: &[Guarantee],
     reason: String,
 ) -> (Plan<P>, String) {
     // If the history alone shows the violation, the faster judge is enough.
     let judge: fn(&Plan<P>, &[Guarantee]) -> Verdict =
-        if !plan.clients.is_empty() && matches!(judged(&plan, promised), Verdict::Broken(_)) {
+        if !plan.clients.is_empty() && matches!(judged(&plan, guaranteed), Verdict::Broken(_)) {
             judged
         } else {
             run
@@ -30,7 +30,7 @@ pub(crate) fn shrunk<P: Subject>(
     loop {
         let smaller =
             candidates(&plan).into_iter().enumerate().skip(from).find_map(|(at, candidate)| {
-                match judge(&candidate, promised) {
+                match judge(&candidate, guaranteed) {
                     Verdict::Broken(found) if kind(&found) == kind(&reason) => {
                         Some((at, candidate, found))
                     }

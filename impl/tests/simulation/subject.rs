@@ -168,8 +168,8 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
     }
 
     /// The histories to judge, with their guarantees.
-    fn judged(_: &Plan<Self>, history: &History, promised: &[Guarantee]) -> Vec<Judged> {
-        vec![(history.clone(), promised.to_vec())]
+    fn judged(_: &Plan<Self>, history: &History, guaranteed: &[Guarantee]) -> Vec<Judged> {
+        vec![(history.clone(), guaranteed.to_vec())]
     }
 
     /// An acknowledged update that is missing in the end, after the replicas have converged and
@@ -330,8 +330,8 @@ impl Subject for Leaderless {
         terms::asked(self, operation, random)
     }
 
-    fn judged(plan: &Plan<Self>, history: &History, promised: &[Guarantee]) -> Vec<Judged> {
-        terms::judged(plan, history, promised)
+    fn judged(plan: &Plan<Self>, history: &History, guaranteed: &[Guarantee]) -> Vec<Judged> {
+        terms::judged(plan, history, guaranteed)
     }
 
     fn forgotten(

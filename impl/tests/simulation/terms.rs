@@ -74,10 +74,10 @@ impl<'a> Terms<'a> {
 pub(crate) fn judged(
     plan: &Plan<Leaderless>,
     history: &History,
-    promised: &[Guarantee],
+    guaranteed: &[Guarantee],
 ) -> Vec<Judged> {
-    if plan.policy.agreement != Agreement::Nothing || promised.is_empty() {
-        return vec![(history.clone(), promised.to_vec())];
+    if plan.policy.agreement != Agreement::Nothing || guaranteed.is_empty() {
+        return vec![(history.clone(), guaranteed.to_vec())];
     }
     let is_lax = |(id, record): &(OperationId, &Record)| {
         let terms = Terms::of(plan, *id);
@@ -92,7 +92,7 @@ pub(crate) fn judged(
     let usual = parts(history, |id, record, part| {
         is_judged(record) && (part.operation.is_update() || Terms::of(plan, id).are_usual())
     });
-    let mut all = vec![(usual, promised.to_vec())];
+    let mut all = vec![(usual, guaranteed.to_vec())];
     for quorum in 1..=plan.policy.copies {
         let found = parts(history, |id, record, part| {
             let terms = Terms::of(plan, id);

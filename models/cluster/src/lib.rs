@@ -73,7 +73,7 @@ pub use model::workload::Workload;
 pub use properties::answers;
 pub use properties::fault_free;
 pub use properties::fault_free::invariants;
-pub use properties::guarantee::{Conditions, Promise, UNLESS_LIMITED};
+pub use properties::guarantee::{Conditions, ProtocolGuarantee, UNLESS_LIMITED};
 pub use properties::judging;
 pub use properties::narrate::variant;
 pub use properties::narrate::{Narrate, Past, Violation, interned};

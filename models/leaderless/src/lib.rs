@@ -51,7 +51,7 @@
 //! | `config/` | the policies, their names as settings, the safeguards, and the configurations that nodes accept |
 //! | `machine/` | the state, the messages and the handlers; `step.rs` dispatches each input to its handler |
 //! | `check/` | the properties to check, the events that scenarios must reach (witnesses), and the wording of traces |
-//! | `promises.rs` | the settings and faults under which each property is guaranteed |
+//! | `guarantees.rs` | the settings and faults under which each property is guaranteed |
 //! | `proof/` | the configurations that the theorems cover, and the refinement mapping from the handlers' steps to a theorem's actions |
 //! | `single_replica/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
 //! | `scenarios/` | the scenarios, with their expected verdicts |
@@ -67,7 +67,7 @@ mod check;
 #[cfg(feature = "model-checking")]
 pub mod proof;
 #[cfg(feature = "model-checking")]
-pub mod promises;
+pub mod guarantees;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 

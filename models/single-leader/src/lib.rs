@@ -76,7 +76,7 @@
 //! | `config/` | the settings, the safeguards that the checker can switch off, and the defaults of nodes |
 //! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties to check, the events that scenarios must reach, and the text of counterexamples |
-//! | `promises.rs` | which property is guaranteed under which settings and faults |
+//! | `guarantees.rs` | which property is guaranteed under which settings and faults |
 //! | `proof/` | the configurations that the theorems cover, and the refinement mapping from the handlers' steps to a theorem's actions |
 //! | `single_replica/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
 //! | `scenarios/` | the scenarios, each with its expected results |
@@ -92,7 +92,7 @@ mod check;
 #[cfg(feature = "model-checking")]
 pub mod proof;
 #[cfg(feature = "model-checking")]
-pub mod promises;
+pub mod guarantees;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 

@@ -28,7 +28,7 @@ use holdfast_scenarios::catalog::{Configuration, Family};
 use holdfast_scenarios::decision::advice::{Cure, Search};
 use holdfast_scenarios::error::Failure;
 
-use crate::products::{Chosen, Product, Promise, Translation};
+use crate::products::{Chosen, ClientGuarantee, Product, Translation};
 use arguments::Asked;
 pub use basis::Basis;
 pub use deciding::Deciding;
@@ -88,7 +88,7 @@ impl<'a> Deployment<'a> {
         conflicts::refuse_contradictions(product, asked)?;
         let compared = |scope: &Scope| {
             let (family, configuration, _) = model.configured(&scope.chosen)?;
-            let kept = Promise::Kept.property(family.name);
+            let kept = ClientGuarantee::Kept.property(family.name);
             let others = wanted(family, &configuration)?.into_iter().filter(|it| *it != kept);
             Ok([kept].into_iter().chain(others).collect())
         };

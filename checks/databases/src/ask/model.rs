@@ -6,7 +6,7 @@ use crate::products::{Chosen, Translation};
 use holdfast_scenarios::decision::Decision;
 
 use super::arguments::in_its_words;
-use holdfast_scenarios::ask::promise;
+use holdfast_scenarios::ask::guarantee;
 use holdfast_scenarios::catalog::{self, Configuration, Family};
 use holdfast_scenarios::error::Failure;
 use holdfast_scenarios::explore::{Cause, Resources};
@@ -73,7 +73,7 @@ impl<'a> Model<'a> {
             // Other settings may be those of another family, which has another name for keeping
             // writes.
             let names: Vec<_> =
-                names.iter().map(|name| promise::in_family(name, family.name)).collect();
+                names.iter().map(|name| guarantee::in_family(name, family.name)).collect();
             let decision =
                 Decision::about(family, &configuration, &names).ok()?.first(names.first()?);
             Some(Search { decision: Some(decision), names })
@@ -133,7 +133,7 @@ impl Search {
 /// the same result.
 pub(super) fn relevant_flags(chosen: &Chosen<'_>, property: &str) -> Option<String> {
     let translation = chosen.translation().ok()?;
-    let is_of_writes = promise::is_about_lost_writes(property);
+    let is_of_writes = guarantee::is_about_lost_writes(property);
     let pairs = translation.pairs().filter(|(name, _)| !is_of_writes || !OF_READS.contains(name));
     Some(format!("{} {:?}", translation.family, Vec::from_iter(pairs)))
 }

@@ -29,7 +29,7 @@ mod translation;
 mod words;
 
 pub use change::Change;
-pub use holdfast_scenarios::ask::promise::Promise;
+pub use holdfast_scenarios::ask::guarantee::ClientGuarantee;
 pub use holdfast_text::is_same;
 pub use observed::{Observation, Outcome};
 pub use recipe::{Part, Recipe};

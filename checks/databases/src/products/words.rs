@@ -1,7 +1,7 @@
 //! The terms that the manual of a database product uses for its replicas, for the data that clients
 //! write, and for its guarantees.
 
-use super::{Chosen, Product, Promise};
+use super::{Chosen, ClientGuarantee, Product};
 
 /// The words that a product's users and manual use.
 #[derive(Clone, Copy, Debug)]
@@ -19,19 +19,19 @@ pub struct Words {
 }
 
 impl Product {
-    /// Whether the product keeps `promise`, as a sentence without a full stop.
+    /// Whether the product keeps `guarantee`, as a sentence without a full stop.
     #[must_use]
-    pub fn says(&self, promise: Promise, is_kept: bool) -> String {
+    pub fn says(&self, guarantee: ClientGuarantee, is_kept: bool) -> String {
         let Words { name, update, .. } = self.words;
-        match (promise, is_kept) {
-            (Promise::Kept, true) => format!("{name} keeps every acknowledged {update}"),
-            (Promise::Kept, false) => format!("{name} can lose acknowledged {update}s"),
-            (Promise::Own, true) => format!("{name} shows clients their own {update}s"),
-            (Promise::Own, false) => {
+        match (guarantee, is_kept) {
+            (ClientGuarantee::Kept, true) => format!("{name} keeps every acknowledged {update}"),
+            (ClientGuarantee::Kept, false) => format!("{name} can lose acknowledged {update}s"),
+            (ClientGuarantee::Own, true) => format!("{name} shows clients their own {update}s"),
+            (ClientGuarantee::Own, false) => {
                 format!("{name} can answer a client without its own {update}s")
             }
-            (Promise::Fresh, true) => format!("{name} answers no read with stale data"),
-            (Promise::Fresh, false) => format!("{name} can answer reads with stale data"),
+            (ClientGuarantee::Fresh, true) => format!("{name} answers no read with stale data"),
+            (ClientGuarantee::Fresh, false) => format!("{name} can answer reads with stale data"),
         }
     }
 

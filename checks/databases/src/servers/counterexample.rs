@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::products::{Chosen, Product, Promise, Translation};
+use crate::products::{Chosen, ClientGuarantee, Product, Translation};
 use holdfast_cluster::{Address, Verdict};
 
 use super::actions::{ServerAction, deeds, with_partition};
@@ -84,8 +84,9 @@ pub(super) fn find(
     // Servers replace a leader that is alone, and it may not know.
     let is_replaced = |pair| [("election", "majority"), ("election", "appointed")].contains(&pair);
     let is_replaced = translation.pairs().any(is_replaced);
-    let promises = Promise::ALL.map(|promise| promise.property(translation.family));
-    let wanted = promises.into_iter().filter(|name| property.is_none_or(|wanted| wanted == *name));
+    let guarantees = ClientGuarantee::ALL.map(|guarantee| guarantee.property(translation.family));
+    let wanted =
+        guarantees.into_iter().filter(|name| property.is_none_or(|wanted| wanted == *name));
     let wanted = wanted.filter(|name| proved.iter().all(|(proved, _)| proved != name));
     let time = search.time.unwrap_or(TIME);
     let (mut reason, mut is_open) = (None, false);

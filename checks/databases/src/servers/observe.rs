@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::io::{Write, sink};
 use std::time::Duration;
 
-use crate::products::{Chosen, Observation, Outcome, Product, Promise, find, is_same};
+use crate::products::{Chosen, ClientGuarantee, Observation, Outcome, Product, find, is_same};
 
 use super::counterexample::MULTI_LEADER;
 use super::engines::{ENGINES, Engine};
@@ -105,14 +105,14 @@ fn outcomes(
 ) -> Result<Vec<Outcome>, Failure> {
     let family = (product.translate)(chosen).map_err(Failure::Usage)?.family;
     let mut outcomes = Vec::new();
-    for promise in [Promise::Kept, Promise::Fresh] {
+    for guarantee in [ClientGuarantee::Kept, ClientGuarantee::Fresh] {
         // What servers cannot repeat is no observation.
-        let found = counterexample::find(product, chosen, Some(promise.property(family)), search);
+        let found = counterexample::find(product, chosen, Some(guarantee.property(family)), search);
         if let Ok(Some(found)) = found {
             outcomes.extend(perform(engine, product, chosen, &found, false, &mut sink())?);
             return Ok(outcomes);
         }
-        if promise == Promise::Kept && family != MULTI_LEADER {
+        if guarantee == ClientGuarantee::Kept && family != MULTI_LEADER {
             outcomes.push(survive(engine, product, chosen, rounds, &mut sink())?);
         }
     }

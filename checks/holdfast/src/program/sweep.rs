@@ -84,10 +84,10 @@ fn run<P: Checked>(steps: usize) -> Result<String, String> {
         {
             // The test harness would capture the output of `eprintln!`.
             let _ = writeln!(stderr(), "{}", failure.news());
-            let (entry, (promise, trace)) = runs(seed).counterexample(seed, Options::USUAL).ok_or(
+            let (entry, (guarantee, trace)) = runs(seed).counterexample(seed, Options::USUAL).ok_or(
                 "the program is not deterministic: a random run failed, but not when it was repeated",
             )?;
-            return Err(report(&entry, promise, &trace, "a shortened random run"));
+            return Err(report(&entry, guarantee, &trace, "a shortened random run"));
         }
         for (_, run) in batch {
             (count, taken, answers) = (count + 1, taken + run.steps, answers + run.answers);
@@ -172,8 +172,9 @@ impl Searches {
             &handle,
         );
         self.left = self.left.saturating_sub(found.states + SETUP);
-        let shortest =
-            |promise, trace| report(&entry, promise, trace, "the shortest trace in its scenario");
+        let shortest = |guarantee, trace| {
+            report(&entry, guarantee, trace, "the shortest trace in its scenario")
+        };
         let failure = if let End::Panicked { message, trace } = &found.end {
             Some(trace.as_ref().map_or_else(|| message.clone(), |trace| shortest(None, trace)))
         } else {
@@ -181,7 +182,7 @@ impl Searches {
                 .traces
                 .iter()
                 .enumerate()
-                .find_map(|(promise, trace)| Some(shortest(Some(promise), trace.as_ref()?)))
+                .find_map(|(guarantee, trace)| Some(shortest(Some(guarantee), trace.as_ref()?)))
         };
         match failure {
             Some(report) => P::USUAL.audit().and(Err(report)),
@@ -190,9 +191,9 @@ impl Searches {
     }
 }
 
-/// The report on a violation of the `promise` with this index, or else on a panic.
-fn report(entry: &AnyScenario, promise: Option<usize>, trace: &Trace, origin: &str) -> String {
-    let (what, finding, address) = match promise.map(|it| entry.claims[it].0) {
+/// The report on a violation of the `guarantee` with this index, or else on a panic.
+fn report(entry: &AnyScenario, guarantee: Option<usize>, trace: &Trace, origin: &str) -> String {
+    let (what, finding, address) = match guarantee.map(|it| entry.claims[it].0) {
         Some(it) => (
             format!("{} is violated", it.name),
             marked(&it, Some(trace)),

@@ -131,7 +131,7 @@ impl Workload {
     /// Builds the scenario. Its parts must be `'static`, so a few hundred bytes are leaked for each
     /// search.
     pub(super) fn scenario<P: Checked>(&self) -> Scenario<BlackBox<P>> {
-        let verdicts = P::PROMISES.iter().map(|promise| (*promise, Verdict::Holds));
+        let verdicts = P::PROMISES.iter().map(|guarantee| (*guarantee, Verdict::Holds));
         Scenario {
             name: interned(&self.to_string()),
             rows: &[],

@@ -8,7 +8,7 @@
 mod answer;
 mod cited;
 pub(crate) mod limits;
-pub mod promise;
+pub mod guarantee;
 mod recorded;
 mod stake;
 mod subject;
@@ -30,7 +30,7 @@ use holdfast_cluster::invariants::{CONVERGENCE, INTERSECTION};
 use holdfast_cluster::{Cluster, Property, Workload};
 
 use crate::explore::AnyCluster;
-use crate::promised::Configured;
+use crate::guaranteed::Configured;
 use crate::scenario::AnyScenario;
 use crate::verdict::{Kind, Statement};
 pub use answer::{Answer, answers, missed};
@@ -98,7 +98,7 @@ impl Question {
 }
 
 /// Properties with the witnesses without which they hold vacuously.
-struct Promises {
+struct Guarantees {
     properties: Vec<Property<Erased>>,
     witnesses: Vec<Property<Erased>>,
 }
@@ -135,16 +135,16 @@ impl Deref for Attempt {
 }
 
 impl Attempt {
-    /// The attempt to violate `promises` when the configuration of `question` faces `workload`.
+    /// The attempt to violate `guarantees` when the configuration of `question` faces `workload`.
     fn new(
         question: &Question,
         name: &'static str,
         workload: Workload,
-        promises: Vec<Promises>,
+        guarantees: Vec<Guarantees>,
     ) -> Self {
         let (mut cluster, mut needs) = (AnyCluster(question.cluster(workload)), BTreeMap::new());
         let mut witnesses = Vec::new();
-        for Promises { properties, witnesses: needed } in promises {
+        for Guarantees { properties, witnesses: needed } in guarantees {
             let names: Vec<_> = needed.iter().map(|witness| witness.name).collect();
             needs.extend(properties.iter().map(|property| (property.name, names.clone())));
             witnesses.extend(needed);
@@ -184,7 +184,7 @@ impl Attempt {
 
     /// Whether the attempt checks any property other than a witness.
     fn judges_something(&self) -> bool {
-        self.statements().any(|judged| judged.kind.is_promise())
+        self.statements().any(|judged| judged.kind.is_guarantee())
     }
 
     /// Whether this attempt may violate `property`.

@@ -3,7 +3,7 @@
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{Client, Environment, NetworkKind, Property, Workload};
 
-use crate::ask::{Attempt, Promises, Question, World};
+use crate::ask::{Attempt, Guarantees, Question, World};
 use crate::error::Failure;
 
 /// Builds the workload for a run that violated `guarantee`, with the fault budget of `world`.
@@ -31,6 +31,6 @@ pub(crate) fn recorded(
     // The first property is about lost updates, the usual cause.
     let properties = question.about_acknowledged.iter().take(1).copied();
     let properties = properties.chain([Property::guarantee(guarantee)]).collect();
-    let promises = Promises { properties, witnesses: vec![question.witnesses.acknowledged] };
-    Ok(Attempt::new(question, "recorded", workload, vec![promises]))
+    let guarantees = Guarantees { properties, witnesses: vec![question.witnesses.acknowledged] };
+    Ok(Attempt::new(question, "recorded", workload, vec![guarantees]))
 }

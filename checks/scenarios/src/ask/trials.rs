@@ -9,7 +9,7 @@ use holdfast_cluster::{Cluster, Environment, Narrate, Property, Scenario, Verdic
 use super::workloads::of_the_table;
 use super::{Attempt, Question, World};
 use crate::error::Failure;
-use crate::promised::of_columns;
+use crate::guaranteed::of_columns;
 
 /// The cluster in which the configuration of `question` faces `trial`. The written scenarios of the
 /// design `origin` supply its properties.

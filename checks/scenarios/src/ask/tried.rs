@@ -21,7 +21,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Request, RequestId};
 
 use crate::ask::limits::{Limits, among};
-use crate::ask::{Attempt, Promises, Question, World, modifies};
+use crate::ask::{Attempt, Guarantees, Question, World, modifies};
 use crate::error::Failure;
 use crate::explore::AnyCluster;
 
@@ -209,10 +209,10 @@ impl Tried {
         // process.
         let workload = Workload { environment: self.environment, clients: self.clients.leak() };
         let witnesses = vec![question.witnesses.acknowledged];
-        let promises = vec![Promises { properties: self.judged, witnesses }];
+        let guarantees = vec![Guarantees { properties: self.judged, witnesses }];
         let name = self.scenarios.first().copied().unwrap_or_default();
         let mut attempt =
-            Attempt::new(question, name, workload, promises).known_to_break(breaks, true);
+            Attempt::new(question, name, workload, guarantees).known_to_break(breaks, true);
         attempt.modifies = question.modifies_in_steps && modifies(workload.clients);
         attempt.ways = self.scenarios;
         attempt

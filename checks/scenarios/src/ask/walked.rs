@@ -10,7 +10,7 @@ use holdfast_cluster::{
 use super::limits::{Limits, kind};
 use super::stake::not_at_stake;
 use super::tried::{Way, changes_members, tried_among};
-use super::{Attempt, Data, Promises, Question, World};
+use super::{Attempt, Data, Guarantees, Question, World};
 use crate::error::Failure;
 use crate::generated::design_run;
 
@@ -65,9 +65,9 @@ pub(crate) fn drawn(world: &World, question: &Question) -> Result<Vec<Attempt>, 
             guarantees.filter(|it| properties.iter().all(|own| own.name != it.name)),
         ));
         let workload = Workload { environment: limits.within(run.environment), clients };
-        let promises = vec![Promises { properties, witnesses: Vec::new() }];
+        let made = vec![Guarantees { properties, witnesses: Vec::new() }];
         let name = interned(&format!("random-{seed}"));
-        limits.allow_requests(clients).then(|| Attempt::new(question, name, workload, promises))
+        limits.allow_requests(clients).then(|| Attempt::new(question, name, workload, made))
     });
     Ok(runs.collect())
 }

@@ -22,7 +22,7 @@ use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 pub(super) use designs::of_the_table;
 
 use super::world::Pairs;
-use super::{Attempt, Data, Promises, Question, World};
+use super::{Attempt, Data, Guarantees, Question, World};
 use crate::error::Failure;
 
 /// The largest cluster in which all replicas may suspect each other, or convergence is checked.
@@ -100,8 +100,8 @@ impl Plan<'_> {
             cut: Pairs(apart.collect()).links(),
             ..self.environment_on(NetworkKind::AtMostOnce, self.suspecting())
         };
-        let promises = self.once_acknowledged(about_acknowledged);
-        Some(self.workload("two-majorities", environment, self.writers(), vec![promises]))
+        let guarantees = self.once_acknowledged(about_acknowledged);
+        Some(self.workload("two-majorities", environment, self.writers(), vec![guarantees]))
     }
 
     /// A workload in which a disk is lost between two updates of one client: its replica may reuse
@@ -129,11 +129,11 @@ impl Plan<'_> {
         let faults = FaultBudget { repeats: FaultBudget::UNLIMITED, suspicions, ..faults };
         let environment =
             Environment { faults, ..self.environment_on(NetworkKind::Datagram, self.last_one()) };
-        let promises = Promises {
+        let guarantees = Guarantees {
             properties: self.question.about_rest.clone(),
             witnesses: vec![self.question.witnesses.at_rest],
         };
-        Some(self.workload("at-rest", environment, self.writers(), vec![promises]))
+        Some(self.workload("at-rest", environment, self.writers(), vec![guarantees]))
     }
 
     /// A workload with retransmission and retries, for liveness. It has no suspicions, so the first
@@ -156,8 +156,8 @@ impl Plan<'_> {
             Environment { network: NetworkKind::Datagram, faults, spared, ..self.environment };
         let script = Box::leak(Box::new([Step::Ask(self.update(0), At::Replica(0))]));
         let writer = Client { session: self.question.session, script };
-        let promises = self.once_acknowledged(about_the_end);
-        Some(self.workload("in-the-end", environment, vec![writer], vec![promises]))
+        let guarantees = self.once_acknowledged(about_the_end);
+        Some(self.workload("in-the-end", environment, vec![writer], vec![guarantees]))
     }
 
     /// Whether no link is cut for good, and old messages do not accumulate.
@@ -173,16 +173,16 @@ impl Plan<'_> {
     }
 
     /// The properties of acknowledged updates, and the invariants.
-    fn about_updates(&self) -> Vec<Promises> {
+    fn about_updates(&self) -> Vec<Guarantees> {
         let Checklist { invariants, about_acknowledged, .. } = &self.question.checklist;
-        let of_replicas = Promises { properties: invariants.clone(), witnesses: Vec::new() };
+        let of_replicas = Guarantees { properties: invariants.clone(), witnesses: Vec::new() };
         vec![self.once_acknowledged(about_acknowledged), of_replicas]
     }
 
     /// Pairs `properties` with the witness that an update is acknowledged.
-    fn once_acknowledged(&self, properties: &[Property<Erased>]) -> Promises {
+    fn once_acknowledged(&self, properties: &[Property<Erased>]) -> Guarantees {
         let witnesses = vec![self.question.witnesses.acknowledged];
-        Promises { properties: properties.to_vec(), witnesses }
+        Guarantees { properties: properties.to_vec(), witnesses }
     }
 
     fn workload(
@@ -190,12 +190,12 @@ impl Plan<'_> {
         name: &'static str,
         environment: Environment,
         clients: Vec<Client>,
-        mut promises: Vec<Promises>,
+        mut guarantees: Vec<Guarantees>,
     ) -> Attempt {
-        for Promises { properties, .. } in &mut promises {
+        for Guarantees { properties, .. } in &mut guarantees {
             properties.retain(|property| self.question.is_wanted(property.name));
         }
-        promises.retain(|promises| !promises.properties.is_empty());
+        guarantees.retain(|guarantees| !guarantees.properties.is_empty());
         // With skew, a wait takes too many ticks. The known ways try that.
         let may_wait = environment.clock_skew == 0 && !self.world.is_given("ticks");
         let patient = may_wait.then(|| self.question.protocol.patient(environment, &clients));
@@ -212,7 +212,7 @@ impl Plan<'_> {
             &self.question,
             name,
             Workload { environment, clients: clients.leak() },
-            promises,
+            guarantees,
         )
     }
 

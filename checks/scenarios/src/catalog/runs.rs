@@ -39,8 +39,8 @@ impl RandomRuns {
     /// The runs that extend one scenario.
     #[must_use]
     pub fn extending(scenario: AnyScenario) -> Self {
-        let promised = scenario.promised();
-        Self::Extended(vec![(scenario, promised)])
+        let guaranteed = scenario.guaranteed();
+        Self::Extended(vec![(scenario, guaranteed)])
     }
 
     /// Parses a name such as `single-leader:seed=17` into family, runs and seed. A scenario's name
@@ -146,9 +146,9 @@ fn unrefuted(family: &Family, scenario: &AnyScenario) -> Vec<usize> {
         .flat_map(|it| &it.claims)
         .filter(|it| matches!(it.1, Verdict::Violated { .. }))
         .collect();
-    let mut promised = scenario.promised();
-    promised.retain(|at| violated.iter().all(|(it, _)| it.name != scenario.claims[*at].0.name));
-    promised
+    let mut guaranteed = scenario.guaranteed();
+    guaranteed.retain(|at| violated.iter().all(|(it, _)| it.name != scenario.claims[*at].0.name));
+    guaranteed
 }
 
 /// Whether the long runs of `scenario` can have the faults of `other`.

@@ -19,7 +19,7 @@ use super::{AnyScenario, Configuration, Family};
 use crate::ask::of_a_row;
 use crate::error::Failure;
 use crate::generated::design_run;
-use crate::promised::{Promised, of_columns};
+use crate::guaranteed::{Guaranteed, of_columns};
 use crate::setting::Setting;
 use crate::workloads::{Depth, Workloads};
 use holdfast_text::unknown;
@@ -186,8 +186,8 @@ impl<'a> Variant<'a> {
         let mut trials = TRIALS.iter().filter(|it| it.properties.contains(&property));
         self.has_a_new_limit(property)
             && trials.any(|it| {
-                let promised = self.configuration.promised(property, it.workload);
-                matches!(promised, Promised::Elsewhere(_))
+                let guaranteed = self.configuration.guaranteed(property, it.workload);
+                matches!(guaranteed, Guaranteed::Elsewhere(_))
             })
     }
 

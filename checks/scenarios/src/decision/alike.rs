@@ -94,7 +94,7 @@ pub(super) fn decides(world: &Attempt, statement: &Statement) -> bool {
 /// steps say nothing about those that only read and write.
 pub(super) fn can_violate(world: &Attempt, statement: &Statement) -> bool {
     let is_made_for_it = world.ways.is_empty();
-    statement.kind.is_promise()
+    statement.kind.is_guarantee()
         && !world.is_apart(statement)
         && (is_made_for_it || world.is_telling_of(statement.name))
 }

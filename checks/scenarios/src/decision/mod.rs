@@ -100,7 +100,8 @@ impl Decision {
         let smaller = smaller.or_else(|| configuration.with_majorities_of_three());
         let smaller = smaller.filter(|_| self.fewer.is_some());
         let mut row = smaller.as_ref().map_or(configuration, |it| &it.1).row(&self.wanted)?;
-        let is_searched = |it: &Statement| it.kind.is_promise() && self.theorem(it.name).is_none();
+        let is_searched =
+            |it: &Statement| it.kind.is_guarantee() && self.theorem(it.name).is_none();
         let is_new = |it: &Attempt| self.worlds.iter().all(|known| known.name != it.name);
         // The theorems are cited for the faults of the flags, which need not lose a machine.
         let loses_a_machine = |it: &Attempt| it.environment.faults.permanent_crashes > 0;

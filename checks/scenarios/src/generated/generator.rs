@@ -6,7 +6,7 @@ use std::sync::Arc;
 use holdfast_cluster::answers::{ANSWERS_ARE_ALLOWED, is_special};
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::definition::{
-    AnyDefinition, AnyDeployment, AnyPromise, Data, Events, Repertoire,
+    AnyDefinition, AnyDeployment, AnyGuarantee, Data, Events, Repertoire,
 };
 use holdfast_cluster::designs::DESIGNS;
 use holdfast_cluster::erased::Erased;
@@ -28,8 +28,8 @@ use super::sketch::Sketch;
 use super::trial::{Memos, Trial, Tried};
 use super::{RANDOM_RUNS, SECTION, SEED, SEPARATOR};
 use crate::explore::{AnyCluster, Random, silently};
+use crate::guaranteed::{Configured, Guaranteed, guaranteed, is_listed};
 use crate::invariants::selected;
-use crate::promised::{Configured, Promised, is_listed, promised};
 use crate::scenario::AnyScenario;
 
 /// A bit set of the protocol's guarantees that apply in a scenario.
@@ -39,7 +39,7 @@ pub(super) type GuaranteeSet = u64;
 #[derive(Clone, Copy)]
 pub(super) enum Judging<'a> {
     /// All guaranteed properties, except those that only handwritten scenarios check.
-    Promised,
+    Guaranteed,
     /// The named properties, where they are guaranteed.
     Only(&'a [&'a str]),
 }
@@ -185,7 +185,7 @@ impl Generator {
             (0..100).find_map(attempt).expect("nodes accept some settings");
         let under = Conditions::of(environment, clients);
         let mut properties = self.of_a_run(&protocol, &under, judging, Vec::new());
-        if matches!(mix, Mix::Long | Mix::Restores) && matches!(judging, Judging::Promised) {
+        if matches!(mix, Mix::Long | Mix::Restores) && matches!(judging, Judging::Guaranteed) {
             // It asks every subset of the replicas, which would take as long as the run.
             properties.retain(|it| it.name != INTERSECTION);
         }
@@ -226,11 +226,11 @@ impl Generator {
                 && (is_named || !matches!(it.judge, Judge::Guarantee(_)))
         });
         let invariants = self.definition.invariants.iter().filter(|it| {
-            promised(
+            guaranteed(
                 (self.definition, protocol),
                 it.name,
                 Workload { environment: under.environment, clients: under.clients },
-            ) == Promised::Here
+            ) == Guaranteed::Here
         });
         for property in invariants.chain(&cells) {
             if all.iter().all(|it| it.name != property.name) {
@@ -323,14 +323,13 @@ impl Generator {
         &self.features
     }
 
-    pub(super) fn promises(&self, set: Set) -> Result<GuaranteeSet, String> {
+    pub(super) fn guarantees(&self, set: Set) -> Result<GuaranteeSet, String> {
         let (protocol, setup) = self.world(set)?;
         let conditions = Conditions::of(setup.environment, setup.clients);
-        let made = self
-            .definition
-            .promises
-            .iter()
-            .map(|promise| promise.is_generated && (promise.is_made)(&protocol, &conditions));
+        let made =
+            self.definition.guarantees.iter().map(|guarantee| {
+                guarantee.is_generated && (guarantee.is_made)(&protocol, &conditions)
+            });
         Ok(made.fold(0, |bits, is_made| bits << 1 | GuaranteeSet::from(is_made)))
     }
 
@@ -351,7 +350,7 @@ impl Generator {
         let (workload, conditions) =
             (Workload { environment, clients }, Conditions::of(environment, clients));
         let judged = if self.features.has(set, Event::Everything) {
-            self.of_a_run(&protocol, &conditions, Judging::Promised, Vec::new())
+            self.of_a_run(&protocol, &conditions, Judging::Guaranteed, Vec::new())
         } else {
             // Final reads cost a fault-free period for each history. In a short history without
             // TTLs, the lemmas detect the same losses.
@@ -359,7 +358,7 @@ impl Generator {
             all.retain(|it| it.name != FINAL_READS_ARE_ALLOWED || conditions.expires_keys());
             // Most lemmas assume that no disk loses synced data.
             let is_kept =
-                promised((self.definition, &protocol), DURABILITY, workload) == Promised::Here;
+                guaranteed((self.definition, &protocol), DURABILITY, workload) == Guaranteed::Here;
             if self.features.has(set, Event::PutBack)
                 && is_kept
                 && all.iter().all(|it| it.name != DURABILITY)
@@ -390,13 +389,13 @@ impl Generator {
         self.definition.invariants.first()?;
         let repairing = (self.deployment.read)(3, &[("anti-entropy", "ranges")]);
         let protocol = repairing.or_else(|_| (self.deployment.read)(3, &[])).ok()?;
-        let freshness = promised(
+        let freshness = guaranteed(
             (self.definition, &protocol),
             "linearizable",
             Workload { environment: Environment::CALM, clients: &[] },
         );
         let expected = Expected {
-            reads_are_fresh: freshness == Promised::Here,
+            reads_are_fresh: freshness == Guaranteed::Here,
             adds_once: !(self.definition.checklist)(&protocol, Data::Register).modifies_in_steps,
             may_move: self.repertoire.events.contains(&Events::Log),
         };
@@ -425,10 +424,10 @@ impl Generator {
 fn at_stake(
     (definition, protocol): Configured<'_>,
     conditions: &Conditions,
-    is_checked: impl Fn(&AnyPromise) -> bool,
+    is_checked: impl Fn(&AnyGuarantee) -> bool,
 ) -> Vec<Property<Erased>> {
     let made = definition
-        .promises
+        .guarantees
         .iter()
         .filter(|it| is_checked(it) && (it.is_made)(protocol, conditions));
     let is_observed =
@@ -441,7 +440,7 @@ fn at_stake(
         Judge::Guarantee(_) => is_observed,
         _ => (definition.applies)(protocol, property.name),
     };
-    made.flat_map(|promise| &promise.properties).filter(is_at_stake).copied().collect()
+    made.flat_map(|guarantee| &guarantee.properties).filter(is_at_stake).copied().collect()
 }
 
 /// The faults and clients of a random run of a design. They are those of the table's trials, in any
@@ -476,9 +475,9 @@ pub(crate) fn holding_cells(
 
 /// Whether the reference demands more of the answers than that no value is invented.
 fn orders_answers(configured: Configured<'_>, workload: Workload) -> bool {
-    let is_promised = |name| promised(configured, name, workload) == Promised::Here;
-    is_promised(ANSWERS_ARE_ALLOWED)
-        && (!is_listed(configured.0, DURABILITY) || is_promised(DURABILITY))
+    let is_guaranteed = |name| guaranteed(configured, name, workload) == Guaranteed::Here;
+    is_guaranteed(ANSWERS_ARE_ALLOWED)
+        && (!is_listed(configured.0, DURABILITY) || is_guaranteed(DURABILITY))
 }
 
 fn is_of_transactions(property: &Property<Erased>) -> bool {

@@ -117,7 +117,7 @@ impl Generated {
     /// The scenarios of the first random runs. They are too large to exhaust.
     #[must_use]
     pub fn walked(&self) -> Vec<AnyScenario> {
-        self.walked_by(Judging::Promised)
+        self.walked_by(Judging::Guaranteed)
     }
 
     /// Like [`Self::walked`], but checks only `property`, wherever it is guaranteed.
@@ -141,7 +141,7 @@ impl Generated {
     /// If there is no such feature, or no checked design has the features together.
     pub fn world(&self, features: &str) -> Result<AnyScenario, Failure> {
         if let Some(seed) = random::seed(features) {
-            return Ok(self.drawn(seed?, Judging::Promised));
+            return Ok(self.drawn(seed?, Judging::Guaranteed));
         }
         let set = self.0.features().read(features)?;
         let is_walked = self.0.features().has(set, Event::Everything);

@@ -116,7 +116,7 @@ struct Planner<'a> {
     /// The uncovered combinations. Maps a combination that lacks one feature to the features that
     /// complete it.
     open: BTreeMap<Set, Set>,
-    promises: BTreeMap<Set, Option<GuaranteeSet>>,
+    guarantees: BTreeMap<Set, Option<GuaranteeSet>>,
     /// The trials so far, with their number of runs.
     tried: BTreeSet<(Set, u64)>,
     memos: Memos,
@@ -146,7 +146,7 @@ impl<'a> Planner<'a> {
             events: features.events(all).map(|(at, _)| at).collect(),
             needs: features.all().iter().map(|feature| feature.needs).collect(),
             open: BTreeMap::new(),
-            promises: BTreeMap::new(),
+            guarantees: BTreeMap::new(),
             tried: BTreeSet::new(),
             memos: Memos::default(),
             kept: BTreeMap::new(),
@@ -157,7 +157,7 @@ impl<'a> Planner<'a> {
             too_large: Vec::new(),
             coverage: Coverage::default(),
         };
-        planner.all = all.filter(|at| planner.promises_of(Set::of(*at)).is_some()).collect();
+        planner.all = all.filter(|at| planner.guarantees_of(Set::of(*at)).is_some()).collect();
         planner.coverage.features = planner.all.len();
         planner.find_needs();
         planner
@@ -238,17 +238,17 @@ impl<'a> Planner<'a> {
     }
 
     /// The guarantees in the smallest scenario of `set`. `None` if it is not a checked design.
-    fn promises_of(&mut self, set: Set) -> Option<GuaranteeSet> {
-        self.promises_in(self.with_needs(set))
+    fn guarantees_of(&mut self, set: Set) -> Option<GuaranteeSet> {
+        self.guarantees_in(self.with_needs(set))
     }
 
-    fn promises_in(&mut self, world: Set) -> Option<GuaranteeSet> {
+    fn guarantees_in(&mut self, world: Set) -> Option<GuaranteeSet> {
         let generator = self.generator;
-        *self.promises.entry(world).or_insert_with(|| generator.promises(world).ok())
+        *self.guarantees.entry(world).or_insert_with(|| generator.guarantees(world).ok())
     }
 
     fn open(&mut self, combination: Set) {
-        if !self.features.fit(combination) || self.promises_of(combination).is_none() {
+        if !self.features.fit(combination) || self.guarantees_of(combination).is_none() {
             self.coverage.impossible += 1;
             return;
         }
@@ -298,7 +298,7 @@ impl<'a> Planner<'a> {
     /// Adds to `world` the features that complete the most uncovered combinations without weakening
     /// its guarantees.
     fn filled(&mut self, mut world: Set, only_events: bool) -> Set {
-        let made = self.promises_in(world);
+        let made = self.guarantees_in(world);
         let heaviest = self.limits.filled.max(self.features.weight(world));
         let mut candidates = if only_events { self.events } else { self.all }.difference(world);
         while world.len() < MOST_FEATURES {
@@ -313,16 +313,16 @@ impl<'a> Planner<'a> {
             for at in best {
                 candidates = candidates.difference(Set::of(at));
                 let grown = self.features.in_a_design(world.union(self.needed(Set::of(at))));
-                let is_made = |promises: Option<GuaranteeSet>| {
-                    promises.zip(made).is_some_and(|(it, made)| made & !it == 0)
+                let is_made = |guarantees: Option<GuaranteeSet>| {
+                    guarantees.zip(made).is_some_and(|(it, made)| made & !it == 0)
                 };
                 if self.features.weight(grown) <= heaviest
                     && grown.difference(world).intersection(self.impairing) == Set::EMPTY
                     && grown.intersection(self.events).len()
                         <= MOST_EVENTS.max(world.intersection(self.events).len())
                     && self.features.fit(grown)
-                    && is_made(self.promises_of(Set::of(at)))
-                    && is_made(self.promises_in(grown))
+                    && is_made(self.guarantees_of(Set::of(at)))
+                    && is_made(self.guarantees_in(grown))
                 {
                     larger = Some(grown);
                     break;
@@ -336,7 +336,7 @@ impl<'a> Planner<'a> {
 
     /// Keeps `world` if it covers `wanted`.
     fn keep_if_covering(&mut self, world: Set, runs: u64, wanted: Set) {
-        let Some(made) = self.promises_in(world) else { return };
+        let Some(made) = self.guarantees_in(world) else { return };
         let Ok(trial) = self.generator.trial(world, runs, &mut self.memos) else { return };
         if !trial.acted.iter().any(|acted| wanted.is_subset(*acted)) {
             return;
@@ -355,7 +355,7 @@ impl<'a> Planner<'a> {
                 let is_masked = !masks.is_subset(self.with_needs(combination));
                 if !is_masked
                     && !self.covered.contains(&combination)
-                    && self.promises_of(combination).is_some_and(|its| its & !made == 0)
+                    && self.guarantees_of(combination).is_some_and(|its| its & !made == 0)
                 {
                     self.close(combination);
                     self.covered.insert(combination);

@@ -25,7 +25,11 @@ impl<'a> Options<'a> {
     pub const USUAL: Self = Self { steps: 1_000, properties: &[] };
 
     const fn judging(self) -> Judging<'a> {
-        if self.properties.is_empty() { Judging::Promised } else { Judging::Only(self.properties) }
+        if self.properties.is_empty() {
+            Judging::Guaranteed
+        } else {
+            Judging::Only(self.properties)
+        }
     }
 }
 

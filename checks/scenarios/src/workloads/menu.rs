@@ -4,7 +4,7 @@ use holdfast_cluster::Ask;
 use holdfast_contract::vocabulary::{Request, RequestId};
 
 use super::own;
-use crate::promised::Configured;
+use crate::guaranteed::Configured;
 use Kind::{
     Add, Create, Delete, Erase, Exclude, Include, Insert, Read, Swap, Take, Transact, Write,
 };

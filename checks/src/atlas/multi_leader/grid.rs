@@ -28,7 +28,7 @@ pub fn grid(families: &[Family], atlas: &Atlas) -> String {
         let rows: Vec<_> = chart.all_rows().collect();
         let known: Vec<_> = rows.iter().filter_map(|row| atlas.0.get(&row.name())).collect();
         if !known.is_empty() {
-            let (kept, broken) = promises(families, &chart, &known);
+            let (kept, broken) = guarantees(families, &chart, &known);
             text.push_str(&legend(&chart, &kept, &broken));
             text.extend(chart.faults.iter().map(|fault| block(&chart, fault, &broken, atlas)));
         }
@@ -37,7 +37,7 @@ pub fn grid(families: &[Family], atlas: &Atlas) -> String {
 }
 
 /// The properties of a chart: those that hold in every line, and the others, which are its columns.
-fn promises(families: &[Family], chart: &Chart, known: &[&Marks]) -> (Vec<String>, Vec<String>) {
+fn guarantees(families: &[Family], chart: &Chart, known: &[&Marks]) -> (Vec<String>, Vec<String>) {
     let names: BTreeSet<_> = known.iter().flat_map(|marks| marks.0.keys().cloned()).collect();
     let mut names = Vec::from_iter(names);
     names.sort_by_key(|name| place(families, chart.family, name));
@@ -59,11 +59,11 @@ fn legend(chart: &Chart, kept: &[String], broken: &[String]) -> String {
 
 /// The order of properties: those of replicas first, then guarantees of clients from strong to
 /// weak.
-fn place(families: &[Family], family: &str, promise: &str) -> (usize, usize) {
+fn place(families: &[Family], family: &str, made: &str) -> (usize, usize) {
     let own = families.iter().filter(|known| known.name == family);
-    let of_replicas = own.flat_map(|own| &own.properties).position(|one| one.name == promise);
+    let of_replicas = own.flat_map(|own| &own.properties).position(|one| one.name == made);
     let mut guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
-    let of_clients = guarantees.position(|guarantee| guarantee.name() == promise);
+    let of_clients = guarantees.position(|guarantee| guarantee.name() == made);
     (of_replicas.unwrap_or(usize::MAX), of_clients.unwrap_or(usize::MAX))
 }
 

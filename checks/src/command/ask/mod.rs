@@ -7,7 +7,7 @@ mod options;
 mod print;
 #[cfg(feature = "databases")]
 mod product;
-mod promise;
+mod guarantee;
 mod question;
 mod remarks;
 mod ways;
@@ -26,16 +26,16 @@ use holdfast_scenarios::decision::{Decision, properties, safeguards};
 use holdfast_scenarios::invariants::{Invariant, required};
 
 use super::Limits;
-use crate::ask::promise::{Promise, is_about_lost_writes};
+use crate::ask::guarantee::{ClientGuarantee, is_about_lost_writes};
 use crate::catalog::{self, Configuration, Family, Setting, families};
 use crate::error::Failure;
 use crate::explore::{Resources, interrupt};
 use crate::filter::search;
 use crate::flags;
 use crate::verdict::Status;
+use guarantee::DURABILITY;
 use options::{JUDGED, Options, with_limits};
 use print::Deployment;
-use promise::DURABILITY;
 use question::{Question, is_yes};
 use words::Words;
 
@@ -204,8 +204,8 @@ impl Ask {
         resources: &Resources,
     ) -> Result<(Decision, Option<Configuration>), Failure> {
         let mut judged = asked.to_vec();
-        // No promise about a product's reads is kept if writes are lost.
-        let kept = Promise::Kept.property(family.name);
+        // No guarantee about a product's reads is kept if writes are lost.
+        let kept = ClientGuarantee::Kept.property(family.name);
         let is_about_reads = asked.iter().any(|name| Guarantee::called(name).is_some());
         if words.product.is_some() && is_about_reads && !judged.contains(&kept) {
             judged.push(kept);
@@ -234,7 +234,7 @@ impl Ask {
     ) -> bool {
         let is_needed = match deployment {
             Some(it) => {
-                asked.contains(&Promise::Kept.property(family.name)) && it.has_added_flags()
+                asked.contains(&ClientGuarantee::Kept.property(family.name)) && it.has_added_flags()
             }
             None => {
                 let is_limited =
@@ -293,21 +293,23 @@ impl Ask {
     ) -> Result<Vec<&'static str>, Failure> {
         if !self.options.properties.is_empty() {
             let own = |name: &String| match name.as_str() {
-                promise::KEPT | DURABILITY if is_product => {
-                    Promise::Kept.property(family.name).to_owned()
+                guarantee::KEPT | DURABILITY if is_product => {
+                    ClientGuarantee::Kept.property(family.name).to_owned()
                 }
                 _ => name.clone(),
             };
             return wanted(family, &Vec::from_iter(self.options.properties.iter().map(own)));
         }
         if is_product {
-            return Ok(Promise::ALL.map(|promise| promise.property(family.name)).to_vec());
+            return Ok(ClientGuarantee::ALL
+                .map(|guarantee| guarantee.property(family.name))
+                .to_vec());
         }
-        // The rules of a protocol from outside are all that is known of its promises.
+        // The rules of a protocol from outside are all that is known of its guarantees.
         let mut asked = if catalog::is_own() {
             family.properties.iter().map(|statement| statement.name).collect()
         } else {
-            promise::usual(configuration)
+            guarantee::usual(configuration)
         };
         for name in safeguards::broken(family, configuration) {
             if !asked.contains(&name) {

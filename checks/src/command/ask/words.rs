@@ -5,7 +5,7 @@
 use holdfast_cluster::{Address, Moment, Story, Violation};
 use holdfast_contract::vocabulary::ReplicaSet;
 
-use crate::ask::promise::Promise;
+use crate::ask::guarantee::ClientGuarantee;
 use crate::explore::Trace;
 use holdfast_text::capitalised;
 
@@ -14,8 +14,8 @@ const IN_FORCE: &str = "provided that the deciding settings are in force on ever
 
 /// The sentences in which a database product differs from a protocol.
 pub(super) trait Product {
-    /// Whether the product keeps `promise`, without a full stop.
-    fn says(&self, promise: Promise, is_kept: bool) -> String;
+    /// Whether the product keeps `guarantee`, without a full stop.
+    fn says(&self, guarantee: ClientGuarantee, is_kept: bool) -> String;
     /// The `steps` of a counterexample, with those that the model leaves out.
     fn completed(&self, steps: Vec<String>) -> Vec<String>;
 }

@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use holdfast_databases::ask::arguments::pasted_settings;
-use holdfast_databases::products::{Promise, find};
+use holdfast_databases::products::{ClientGuarantee, find};
 use holdfast_databases::servers::{Search, Wanted, observe, reenact};
 
 use super::Reenact;
@@ -24,9 +24,9 @@ impl Reenact {
             return observe::execute(self.rounds, &search, out).map(Some);
         }
         let Some(product) = find(&self.scenario) else { return Ok(None) };
-        let promises = Promise::ALL.map(|promise| promise.property("single-leader"));
+        let guarantees = ClientGuarantee::ALL.map(|guarantee| guarantee.property("single-leader"));
         let (property, lines): (Vec<_>, Vec<_>) =
-            self.property.iter().cloned().partition(|word| promises.contains(&word.as_str()));
+            self.property.iter().cloned().partition(|word| guarantees.contains(&word.as_str()));
         let wanted = Wanted {
             property: property.first().map(String::as_str),
             rounds: self.rounds,

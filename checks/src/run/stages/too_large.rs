@@ -151,9 +151,9 @@ fn confirmed<'a>(
     entry: &'a AnyScenario,
     Smaller { bounds, judgement }: &'a Smaller,
 ) -> impl Iterator<Item = Harm> {
-    let promised = judgement.judged.iter().enumerate().filter(|(_, it)| is_promised(it));
+    let guaranteed = judgement.judged.iter().enumerate().filter(|(_, it)| is_guaranteed(it));
     let violations =
-        promised.filter_map(|(property, it)| Some((Some(property), it.trace.as_ref()?)));
+        guaranteed.filter_map(|(property, it)| Some((Some(property), it.trace.as_ref()?)));
     let panic = match &judgement.exploration.end {
         End::Panicked { trace, .. } => trace.as_ref().map(|trace| (None, trace)),
         End::Exhausted | End::Satisfied | End::Truncated(_) => None,
@@ -167,7 +167,7 @@ fn walk(outcome: &Outcome<'_>, supervisor: &Supervisor, time: Duration) -> Walke
     // A walk checks these two wherever it ends, but the scenario claims them only for a quiescent
     // cluster.
     let is_sought = |it: &Judged| {
-        is_promised(it) && ![MAKES_PROGRESS, REPLICAS_RECOVER].contains(&it.statement.name)
+        is_guaranteed(it) && ![MAKES_PROGRESS, REPLICAS_RECOVER].contains(&it.statement.name)
     };
     let judged = outcome.judgement.judged.iter().enumerate();
     let sought: Vec<_> =
@@ -184,7 +184,7 @@ fn guide(entry: &AnyScenario, handle: &SearchHandle) -> Result<Vec<Harm>, String
     let search = || {
         Guided::new(&entry.cluster, Strategy::ALL, 1).advance(
             GUIDED_STEPS,
-            &entry.promised(),
+            &entry.guaranteed(),
             handle,
         )
     };
@@ -193,7 +193,7 @@ fn guide(entry: &AnyScenario, handle: &SearchHandle) -> Result<Vec<Harm>, String
 }
 
 /// Whether it is a safety property that is claimed to hold.
-fn is_promised(judged: &Judged) -> bool {
+fn is_guaranteed(judged: &Judged) -> bool {
     judged.statement.kind.is_safety() && judged.claimed == Some(Verdict::Holds)
 }
 

@@ -16,7 +16,8 @@ use super::{
 use crate::erased::{Erased, erased_properties};
 use crate::source::Source;
 use crate::{
-    Alone, Client, Conditions, Environment, Narrate, Promise, Property, Scenario, Section, View,
+    Alone, Client, Conditions, Environment, Narrate, Property, ProtocolGuarantee, Scenario,
+    Section, View,
 };
 
 /// The type of a boxed closure that threads can share.
@@ -37,8 +38,8 @@ pub struct AnyDefinition {
     pub properties: Vec<Property<Erased>>,
     /// [`Narrate::SHARED_INVARIANTS`].
     pub invariants: Vec<Property<Erased>>,
-    /// [`Narrate::PROMISES`].
-    pub promises: Vec<AnyPromise>,
+    /// [`Narrate::ALL_GUARANTEES`].
+    pub guarantees: Vec<AnyGuarantee>,
     pub applies: closure!((&Erased, &str) -> bool),
     pub checklist: closure!((&Erased, Data) -> Checklist<Erased>),
     pub has_tokens: bool,
@@ -79,9 +80,9 @@ pub struct AnyDeployment {
     pub withheld: closure!((&Erased, &Faults) -> Vec<GivenUp>),
 }
 
-/// A [`Promise`] of any protocol.
+/// A [`ProtocolGuarantee`] of any protocol.
 #[expect(missing_docs, reason = "`Promise` documents the fields")]
-pub struct AnyPromise {
+pub struct AnyGuarantee {
     pub properties: Vec<Property<Erased>>,
     pub when: &'static str,
     pub is_generated: bool,
@@ -124,7 +125,7 @@ impl<P: Narrate> Definition<P> {
             deployment: self.deployment.map(deployment),
             properties: erased_properties(self.properties.leak()),
             invariants: erased_properties(P::SHARED_INVARIANTS),
-            promises: P::PROMISES.iter().map(promise).collect(),
+            guarantees: P::ALL_GUARANTEES.iter().map(guarantee).collect(),
             applies: Box::new(move |of, name| applies(of.typed(), name)),
             checklist: Box::new(move |of, data| checklist(of.typed(), data).erased()),
             has_tokens: self.has_tokens,
@@ -177,13 +178,13 @@ fn section<P: Narrate>(section: &Section<P>) -> Section<Erased> {
     Section { title: section.title, scenarios }
 }
 
-fn promise<P: Narrate>(promise: &'static Promise<P>) -> AnyPromise {
-    AnyPromise {
-        properties: erased_properties(promise.properties),
-        when: promise.when,
-        is_generated: promise.is_generated(),
-        is_in_random_runs: promise.is_in_random_runs(),
-        is_made: Box::new(|of, under| promise.is_made(of.typed(), under)),
+fn guarantee<P: Narrate>(guarantee: &'static ProtocolGuarantee<P>) -> AnyGuarantee {
+    AnyGuarantee {
+        properties: erased_properties(guarantee.properties),
+        when: guarantee.when,
+        is_generated: guarantee.is_generated(),
+        is_in_random_runs: guarantee.is_in_random_runs(),
+        is_made: Box::new(|of, under| guarantee.is_made(of.typed(), under)),
     }
 }
 

@@ -16,7 +16,7 @@ use holdfast_prove::theorem::Theorem;
 use crate::source::Source;
 use crate::{Alone, Client, Designs, Environment, Property, Section, View};
 pub use checklist::{Checklist, Data, Places, Witnesses};
-pub use erased::{AnyDefinition, AnyDeployment, AnyPromise, AnyShown};
+pub use erased::{AnyDefinition, AnyDeployment, AnyGuarantee, AnyShown};
 pub use repertoire::{Events, Failover, Repertoire, Roles};
 pub use settings::{SIZES, WITHOUT, model_settings, switches};
 

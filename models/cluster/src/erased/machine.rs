@@ -209,7 +209,7 @@ impl<P: Narrate> Machine for Typed<P> {
     }
 
     fn guaranteed(&self, under: &Conditions) -> Vec<Property<Erased>> {
-        let made = P::PROMISES.iter().filter(|it| it.is_made(&self.protocol, under));
+        let made = P::ALL_GUARANTEES.iter().filter(|it| it.is_made(&self.protocol, under));
         made.flat_map(|it| erased_properties(it.properties)).collect()
     }
 

@@ -10,7 +10,7 @@ use crate::properties;
 use crate::properties::fault_free::{Recovering, reach};
 use crate::properties::view::Goal;
 use crate::properties::wrong_answer;
-use crate::{Conditions, Promise, Property, Role, Stage, View, preparation};
+use crate::{Conditions, Property, ProtocolGuarantee, Role, Stage, View, preparation};
 
 /// The name of [`Property::ANSWERS_ARE_ALLOWED`].
 pub const ANSWERS_ARE_ALLOWED: &str = "answers-are-allowed";
@@ -18,7 +18,7 @@ pub const ANSWERS_ARE_ALLOWED: &str = "answers-are-allowed";
 /// A protocol that states its guarantees and its consistency model.
 pub trait Specified: Recovering {
     /// Each guarantee, with the settings and faults under which it holds.
-    const GUARANTEES: &'static [Promise<Self>];
+    const GUARANTEES: &'static [ProtocolGuarantee<Self>];
 
     /// Whether no limit withholds `guarantee`, and the model does nothing that nodes prevent.
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool;

@@ -219,7 +219,7 @@ impl<P: Protocol> Cluster<P> {
             let places = view.ids().map(|id| view.place(id).clone()).collect();
             FaultFreeRun::new(view, rules, places).restarted(view, ReplicaSet::EMPTY)
         };
-        // A replica whose clock was set back keeps its promises for that much longer.
+        // A replica whose clock was set back keeps its guarantees for that much longer.
         let patient = || {
             let mut fault_free = fault_free();
             if let back @ ..0 = view.environment().jump_ticks {

@@ -18,18 +18,18 @@ pub const UNLESS_LIMITED: &str = "where no limit applies";
 /// Properties that a checked design guarantees under one condition. A violation under it is a
 /// defect; any other is the price of a setting, or of a fault that the protocol does not tolerate.
 #[derive(Debug)]
-pub struct Promise<P: Protocol> {
+pub struct ProtocolGuarantee<P: Protocol> {
     /// The properties.
     pub properties: &'static [Property<P>],
-    /// The condition in words, to follow "promised".
+    /// The condition in words, to follow "guaranteed".
     pub when: &'static str,
     is_made: fn(&P, &Conditions) -> bool,
     is_generated: bool,
     is_in_random_runs: bool,
 }
 
-impl<P: Protocol> Promise<P> {
-    /// The promise of `properties` wherever `is_made` holds. `when` says that in words.
+impl<P: Protocol> ProtocolGuarantee<P> {
+    /// The guarantee of `properties` wherever `is_made` holds. `when` says that in words.
     #[must_use]
     pub const fn new(
         properties: &'static [Property<P>],
@@ -39,20 +39,20 @@ impl<P: Protocol> Promise<P> {
         Self { properties, when, is_made, is_generated: true, is_in_random_runs: true }
     }
 
-    /// The promise of `properties` with all settings and under all faults.
+    /// The guarantee of `properties` with all settings and under all faults.
     #[must_use]
     pub const fn always(properties: &'static [Property<P>]) -> Self {
         Self::new(properties, "always", |_, _| true)
     }
 
-    /// The same promise, which generated worlds leave to the table: it needs messages that are
+    /// The same guarantee, which generated worlds leave to the table: it needs messages that are
     /// repeated without end, or each judgement tries many inputs.
     #[must_use]
     pub const fn in_the_table(self) -> Self {
         Self { is_generated: false, is_in_random_runs: false, ..self }
     }
 
-    /// The same promise, which costs too much to check in every state of a generated scenario.
+    /// The same guarantee, which costs too much to check in every state of a generated scenario.
     /// Random runs check it.
     #[must_use]
     pub const fn in_random_runs(self) -> Self {
@@ -79,7 +79,7 @@ impl<P: Protocol> Promise<P> {
 }
 
 /// The three invariants. Every protocol guarantees them wherever none of its limits applies.
-impl<P: Specified + Replicated> Promise<P> {
+impl<P: Specified + Replicated> ProtocolGuarantee<P> {
     /// No acknowledged write is lost.
     pub const DURABILITY: Self =
         Self::new(&[Property::NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {

@@ -37,7 +37,7 @@ pub trait Narrate: Protocol {
     /// The protocol's guarantees. A diagnosis checks all of them along a trace, to find the first
     /// step that goes wrong.
     #[doc(hidden)]
-    const PROMISES: &'static [crate::Promise<Self>] = &[];
+    const ALL_GUARANTEES: &'static [crate::ProtocolGuarantee<Self>] = &[];
 
     /// Set this to [`Property::INVARIANTS`] if the protocol is
     /// [`Replicated`](crate::invariants::Replicated). `explain`, `explore` and `ask` can then check

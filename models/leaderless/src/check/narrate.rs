@@ -16,7 +16,7 @@ impl Narrate for Leaderless {
     derived_kinds!();
 
     const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
-    const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
+    const ALL_GUARANTEES: &'static [holdfast_cluster::ProtocolGuarantee<Self>] = Self::GUARANTEES;
     const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
 
     fn patient(&self, mut environment: Environment, clients: &[Client]) -> Environment {

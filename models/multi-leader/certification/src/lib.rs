@@ -50,7 +50,7 @@
 //! | `config/` | the policies, their names as settings, the safeguards, and the defaults of nodes |
 //! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties that the model checker checks, the events that it must reach, and the wording of its traces |
-//! | `promises.rs` | the settings and faults under which each property is guaranteed |
+//! | `guarantees.rs` | the settings and faults under which each property is guaranteed |
 //! | `proof/` | the refinement mapping from the handlers' steps to a theorem's actions |
 //! | `single_replica/` | the single-replica check: the messages that peers may send to one replica, and how that replica must react |
 //! | `scenarios/` | the scenarios that the model checker explores, with their expected verdicts |
@@ -66,7 +66,7 @@ mod check;
 #[cfg(feature = "model-checking")]
 pub mod proof;
 #[cfg(feature = "model-checking")]
-pub mod promises;
+pub mod guarantees;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 

@@ -42,7 +42,7 @@
 //! | `config/` | the settings, the safeguards that scenarios can switch off, and the defaults of nodes |
 //! | `machine/` | the state machine: state, messages and handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties that the model checker checks, and the wording of its traces |
-//! | `promises.rs` | the settings and faults under which each property is guaranteed |
+//! | `guarantees.rs` | the settings and faults under which each property is guaranteed |
 //! | `proof/` | the configurations that the theorems cover, and the refinement mapping from the handlers' steps to a theorem's actions |
 //! | `single_replica/` | the single-replica check: the inputs that peers may send to one replica, and what that replica must do |
 //! | `scenarios/` | the model-checking scenarios, with their expected verdicts |
@@ -58,7 +58,7 @@ mod check;
 #[cfg(feature = "model-checking")]
 pub mod proof;
 #[cfg(feature = "model-checking")]
-pub mod promises;
+pub mod guarantees;
 #[cfg(feature = "model-checking")]
 pub mod scenarios;
 

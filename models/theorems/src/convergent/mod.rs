@@ -86,7 +86,7 @@ pub const CONVERGENCE: Theorem = Theorem {
         System::from(Protocol {
             axioms: axioms(safeguards),
             actions: actions::all(safeguards),
-            statements: |s| [statements::promises(s), statements::reasons(s)].concat(),
+            statements: |s| [statements::guarantees(s), statements::reasons(s)].concat(),
         })
         .leaving_out(LEFT_OUT)
     },

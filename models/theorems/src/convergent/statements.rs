@@ -10,7 +10,7 @@ use super::{
 };
 
 /// What users rely on.
-pub(crate) fn promises(s: &Stores) -> Statements {
+pub(crate) fn guarantees(s: &Stores) -> Statements {
     [of_replicas(s), of_clients(s)].concat()
 }
 

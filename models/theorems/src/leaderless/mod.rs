@@ -20,7 +20,7 @@ pub mod state;
 use holdfast_prove::prelude::*;
 
 use state::{Quorums, Value};
-use statements::{promises, reasons, repeated, sources};
+use statements::{guarantees, reasons, repeated, sources};
 
 sorts! {
     /// A replica.
@@ -64,7 +64,7 @@ pub const QUORUM_REGISTER: Theorem = Theorem {
         System::from(Protocol {
             axioms: axioms(safeguards),
             actions: actions::all(&Quorums::before(), safeguards),
-            statements: |s| [promises(s), repeated(s), reasons(s), sources(s)].concat(),
+            statements: |s| [guarantees(s), repeated(s), reasons(s), sources(s)].concat(),
         })
         .leaving_out(LEFT_OUT)
     },
@@ -78,7 +78,7 @@ pub const QUORUM_READS: Theorem = Theorem {
         System::from(Protocol {
             axioms: axioms(safeguards),
             actions: actions::all(&Quorums::before(), &Safeguards::without("reads-write-back")),
-            statements: |s| [promises(s), reasons(s)].concat(),
+            statements: |s| [guarantees(s), reasons(s)].concat(),
         })
         .leaving_out(LEFT_OUT)
     },

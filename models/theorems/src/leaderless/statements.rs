@@ -7,7 +7,7 @@ use super::state::Quorums;
 use super::{before, coordinates, names, nothing, puts, stores, until};
 
 /// What users rely on. A request expects every version that was complete when it began.
-pub(crate) fn promises(s: &Quorums) -> Statements {
+pub(crate) fn guarantees(s: &Quorums) -> Statements {
     vec![
         (
             "an acknowledged write is complete",

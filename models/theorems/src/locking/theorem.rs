@@ -83,7 +83,7 @@ pub const TWO_PHASE_LOCKING: Theorem = Theorem {
         let s = &TwoPhase::before();
         let actions = [locks(s), participating(s, safeguards), asking(s), deciding(s, safeguards)];
         let statements =
-            |s: &TwoPhase| [promises(s), about_participants(s), about_coordinators(s)].concat();
+            |s: &TwoPhase| [guarantees(s), about_participants(s), about_coordinators(s)].concat();
         System::from(Protocol { axioms: vec![], actions: actions.concat(), statements })
             .leaving_out(&[
                 "reads",
@@ -244,7 +244,7 @@ fn deciding(s: &TwoPhase, safeguards: &Safeguards) -> Vec<Action> {
     ]
 }
 
-fn promises(s: &TwoPhase) -> Statements {
+fn guarantees(s: &TwoPhase) -> Statements {
     vec![
         (
             "each replica has applied an acknowledged transaction, or keeps the key reserved for it",

@@ -144,7 +144,7 @@ fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
 fn all(s: &Logs) -> Statements {
     use statements::*;
     let parts = [
-        promises,
+        guarantees,
         about_results,
         about_elections,
         about_replication,

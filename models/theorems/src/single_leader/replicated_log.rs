@@ -95,7 +95,7 @@ fn forgetting(s: &Logs, safeguards: &Safeguards) -> Action {
 fn all(s: &Logs) -> Statements {
     use statements::*;
     let parts =
-        [promises, about_results, about_elections, about_replication, about_reads, about_quorums];
+        [guarantees, about_results, about_elections, about_replication, about_reads, about_quorums];
     parts.into_iter().flat_map(|part| part(s)).collect()
 }
 

@@ -94,7 +94,7 @@ fn all(s: &Logs) -> Statements {
             forall(|(n, t, e)| implies(s.won(n, t) & !s.left(n, t) & s.logged(t, e), s.has(n, e))),
         ),
     ];
-    let mut all = [own, statements::promises(s), statements::about_replication(s)].concat();
+    let mut all = [own, statements::guarantees(s), statements::about_replication(s)].concat();
     all.retain(|(name, _)| !name.contains("commit index"));
     all
 }

@@ -6,7 +6,7 @@ use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Step};
 
 use super::{FEW, Plan, REGISTER};
-use crate::ask::{Attempt, Data, Promises, Question, World};
+use crate::ask::{Attempt, Data, Guarantees, Question, World};
 use crate::error::Failure;
 
 /// The number of copies in the rows of the table.
@@ -55,8 +55,8 @@ impl Plan<'_> {
         let read = trial.properties.contains(&FRESH).then_some(self.question.witnesses.answered);
         let witnesses = [self.question.witnesses.acknowledged].into_iter().chain(read).collect();
         let clients = trial.workload.clients.iter().map(|it| self.adapted(it)).collect();
-        let promises = vec![Promises { properties, witnesses }];
-        self.workload(trial.name, self.within_the_flags(usual), clients, promises)
+        let guarantees = vec![Guarantees { properties, witnesses }];
+        self.workload(trial.name, self.within_the_flags(usual), clients, guarantees)
     }
 
     fn within_the_flags(&self, trial: Environment) -> Environment {

@@ -5,7 +5,7 @@ use holdfast_cluster::definition::Checklist;
 use holdfast_cluster::{Ask, NetworkKind};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-use super::{Attempt, FEW, Plan, Promises};
+use super::{Attempt, FEW, Guarantees, Plan};
 
 /// The number of operators, who do not wait for each other. Two changes that are each safe can be
 /// unsafe together.
@@ -27,9 +27,9 @@ impl Plan<'_> {
         let operators = changes.map(|change| self.client([(change, 0)]));
         let environment =
             self.environment_on(NetworkKind::AtMostOnce, ReplicaSet::EMPTY.with(suspecting));
-        let promises = Promises { properties: about_changes.clone(), witnesses: Vec::new() };
+        let guarantees = Guarantees { properties: about_changes.clone(), witnesses: Vec::new() };
         let clients = operators.chain(self.writers()).collect();
-        let workload = self.workload("changes-of-members", environment, clients, vec![promises]);
+        let workload = self.workload("changes-of-members", environment, clients, vec![guarantees]);
         // Only violations count: the operators' requests alone may have been acknowledged.
         Some(workload.known_to_break(Vec::new(), true))
     }

@@ -5,7 +5,7 @@ use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::definition::Checklist;
 use holdfast_cluster::{Ask, At, Client, NetworkKind, Property, Session, Step};
 
-use super::{Attempt, Plan, Promises, REGISTER};
+use super::{Attempt, Guarantees, Plan, REGISTER};
 
 const READ: Ask = Ask::Read(REGISTER);
 
@@ -107,10 +107,10 @@ impl Plan<'_> {
         let Checklist { about_reads, witnesses, .. } = &self.question.checklist;
         let guarantees = Guarantee::ALL.iter().copied().map(Property::guarantee);
         let environment = self.environment_on(NetworkKind::AtMostOnce, self.suspecting());
-        let promises = Promises {
+        let made = Guarantees {
             properties: guarantees.chain(about_reads.iter().copied()).collect(),
             witnesses: vec![witnesses.acknowledged, witnesses.answered],
         };
-        self.workload(name, environment, clients, vec![promises])
+        self.workload(name, environment, clients, vec![made])
     }
 }

@@ -37,7 +37,7 @@ impl Plan<'_> {
     fn transacting(&self, name: &'static str, asks: &[(Ask, u8)]) -> Attempt {
         let clients = asks.iter().map(|ask| self.client([*ask])).collect();
         let environment = self.environment_on(NetworkKind::AtMostOnce, self.last_one());
-        let promises = self.once_acknowledged(&self.question.about_transactions);
-        self.workload(name, environment, clients, vec![promises])
+        let guarantees = self.once_acknowledged(&self.question.about_transactions);
+        self.workload(name, environment, clients, vec![guarantees])
     }
 }

@@ -13,7 +13,7 @@ use holdfast_contract::settings::GivenUp;
 use super::{DURABILITY, Part, Report, is_on_paper};
 use crate::answer::Answer as Told;
 use crate::ask::Answer;
-use crate::ask::promise::Promise;
+use crate::ask::guarantee::ClientGuarantee;
 use crate::catalog::Setting;
 use crate::catalog::program;
 use crate::command::ask::judge::flags_of;
@@ -48,7 +48,7 @@ pub(super) fn write(
     };
     let (mut has_told_story, mut is_missed, mut has_yes) = (false, false, false);
     let (mut has_gaps, is_lost) =
-        (false, report.is_broken(Promise::Kept.property(report.family.name)));
+        (false, report.is_broken(ClientGuarantee::Kept.property(report.family.name)));
     let mut cured = None;
     for name in report.printed().iter().filter(|name| report.decision.judges(name)) {
         let Some(statement) = report.statement(name) else { continue };
@@ -124,7 +124,7 @@ fn other_faults(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure>
 /// Prints that the guarantee `name` holds, and what that assumes.
 fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Result<(), Failure> {
     put(out, Tone::Good, &format!("{said}."))?;
-    let of_writes = [DURABILITY, Promise::Kept.property(report.family.name)];
+    let of_writes = [DURABILITY, ClientGuarantee::Kept.property(report.family.name)];
     let is_of_writes = of_writes.contains(&name);
     let machines = remarks::lasting_machines(report.configuration);
     let machines = machines.filter(|_| is_of_writes && !report.options.whole_row);
@@ -337,9 +337,9 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     } else if proved.len() == kept.len() {
         "Each guarantee that holds here".to_owned()
     } else {
-        let promises = proved.iter().filter_map(|name| report.statement(name));
-        let promises: Vec<_> = promises.map(|one| lowered(&report.says(&one, true))).collect();
-        format!("That {}", promises.join(" and that "))
+        let guarantees = proved.iter().filter_map(|name| report.statement(name));
+        let guarantees: Vec<_> = guarantees.map(|one| lowered(&report.says(&one, true))).collect();
+        format!("That {}", guarantees.join(" and that "))
     };
     let commands: Vec<_> =
         theorems.iter().map(|theorem| format!("{} prove {theorem}", program())).collect();

@@ -31,7 +31,7 @@ pub(super) fn table(
         let Statement { name, kind, .. } = answer.judged.statement;
         let (tone, words) = match answer.status() {
             Status::Fine if answer.is_not_asked() => (Tone::Quiet, answer.words()),
-            Status::Fine if kind.is_promise() && !report.answer(name).is_yes() => {
+            Status::Fine if kind.is_guarantee() && !report.answer(name).is_yes() => {
                 (Tone::Open, Finding::Undecided.to_string())
             }
             status => (Tone::of(status), answer.words()),

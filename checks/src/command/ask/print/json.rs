@@ -118,7 +118,7 @@ fn property(report: &Report<'_>, answer: &Answer<'_>) -> Value {
     };
     let is_violated =
         if is_finding { judged.finding.is_violation() } else { matches!(told_of, Told::Fails(_)) };
-    let is_decided = statement.kind.is_promise() && (is_violated || told_of.is_yes());
+    let is_decided = statement.kind.is_guarantee() && (is_violated || told_of.is_yes());
     let what = is_violated.then(|| happened(statement, judged.trace.as_ref()));
     let said = report.says(statement, !is_violated);
     json!({

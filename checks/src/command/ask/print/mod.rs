@@ -13,12 +13,12 @@ use holdfast_cluster::consistency::Guarantee;
 use holdfast_contract::settings::GivenUp;
 use serde_json::Value;
 
+use super::guarantee::{DURABILITY, says};
 use super::options::{Format, Options};
-use super::promise::{DURABILITY, says};
 use super::question::evidence;
 use super::words::Words;
 use crate::answer::{Answer as Verdict, Evidence};
-use crate::ask::promise::{Promise, is_about_lost_writes};
+use crate::ask::guarantee::{ClientGuarantee, is_about_lost_writes};
 use crate::ask::{Answer, Subject, Subjects};
 use crate::catalog::Setting;
 use crate::catalog::{Configuration, Family};
@@ -185,7 +185,7 @@ impl Report<'_> {
     /// does, the other answers wait for it.
     fn depends_on_gaps(&self, name: &str) -> bool {
         let is_open = |name| self.deployment.is_some_and(|it| it.depends_on_gaps(name));
-        let kept = Promise::Kept.property(self.family.name);
+        let kept = ClientGuarantee::Kept.property(self.family.name);
         is_open(name) || self.asked.contains(&kept) && is_open(kept)
     }
 
@@ -198,7 +198,7 @@ impl Report<'_> {
     /// small for.
     pub(super) fn misses_lost_writes(&self, name: &str) -> bool {
         let has_one_log = !["leaderless", "multi-leader"].contains(&self.family.name);
-        let kept = Promise::Kept.property(self.family.name);
+        let kept = ClientGuarantee::Kept.property(self.family.name);
         let is_lost = self.decision.is_violated(kept) && !self.depends_on_gaps(kept);
         self.words.product.is_some() && has_one_log && is_lost && Guarantee::called(name).is_some()
     }

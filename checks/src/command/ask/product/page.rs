@@ -6,7 +6,7 @@ use std::io::Write;
 use std::time::Duration;
 
 use clap::{Args, Command};
-use holdfast_databases::products::{Chosen, PRODUCTS, Product, Promise};
+use holdfast_databases::products::{Chosen, ClientGuarantee, PRODUCTS, Product};
 
 use super::words::of_product;
 use crate::ask::Answer;
@@ -173,7 +173,7 @@ pub(super) fn execute(
     let resources = limits.of_a_question();
     let time = limits.time.unwrap_or(USUAL_TIME);
     writeln!(out, "{}", filled(HEAD))?;
-    let titles = Promise::ALL.map(Promise::title).join(" | ");
+    let titles = ClientGuarantee::ALL.map(ClientGuarantee::title).join(" | ");
     writeln!(
         out,
         "| Database | Settings | {titles} | Seen on servers |\n|---|---|---|---|---|---|"
@@ -184,7 +184,7 @@ pub(super) fn execute(
         for said in std::iter::once(&[][..]).chain(safest) {
             let said = said.iter().map(|(name, value)| ((*name).into(), (*value).into()));
             let chosen = Chosen::new(product, said);
-            let cells = promises(families, &chosen, product, time, &resources, &mut ways)?;
+            let cells = guarantees(families, &chosen, product, time, &resources, &mut ways)?;
             is_open |= cells.iter().any(|cell| cell == OPEN);
             let settings = chosen.written().join("`, `");
             let (title, settings) = if settings.is_empty() {
@@ -218,7 +218,7 @@ const UNDONE: &str = "no-read-is-undone";
 const SECOND_OPINION: Duration = Duration::from_secs(5);
 
 /// Whether a product keeps each guarantee with these settings, as cells of the table.
-fn promises(
+fn guarantees(
     families: &[Family],
     chosen: &Chosen<'_>,
     product: &'static Product,
@@ -230,13 +230,13 @@ fn promises(
     let family = family(families, translation.family)?;
     let configuration = family.configured(translation.pairs())?;
     let subjects = configuration.subjects();
-    let linearizable = Promise::Fresh.property(family.name);
+    let linearizable = ClientGuarantee::Fresh.property(family.name);
     let is_proved = configuration.proved().iter().any(|(name, _)| *name == linearizable);
     let is_judged = |name: &&str| !is_proved && subjects.iter().any(|(judged, _)| judged == name);
-    let properties = Promise::ALL.map(|promise| {
+    let properties = ClientGuarantee::ALL.map(|guarantee| {
         // A read that a failover takes back was right at its time.
-        let undone = (promise == Promise::Fresh).then_some(UNDONE).filter(is_judged);
-        std::iter::once(promise.property(family.name)).chain(undone).collect::<Vec<_>>()
+        let undone = (guarantee == ClientGuarantee::Fresh).then_some(UNDONE).filter(is_judged);
+        std::iter::once(guarantee.property(family.name)).chain(undone).collect::<Vec<_>>()
     });
     let all = properties.concat();
     let mut decision = Decision::about(family, &configuration, &all)?;

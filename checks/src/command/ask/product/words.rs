@@ -1,13 +1,13 @@
 //! The wording of an answer about a database product.
 
 use holdfast_contract::vocabulary::ReplicaSet;
-use holdfast_databases::products::{Chosen, Product, Promise};
+use holdfast_databases::products::{Chosen, ClientGuarantee, Product};
 
 use crate::command::ask::words::{self, Words};
 
 impl words::Product for Product {
-    fn says(&self, promise: Promise, is_kept: bool) -> String {
-        Self::says(self, promise, is_kept)
+    fn says(&self, guarantee: ClientGuarantee, is_kept: bool) -> String {
+        Self::says(self, guarantee, is_kept)
     }
 
     fn completed(&self, steps: Vec<String>) -> Vec<String> {

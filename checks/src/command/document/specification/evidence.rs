@@ -21,12 +21,12 @@ const FAULTS: Environment =
 
 /// A table for each guarantee, with the evidence for its properties. `nodes` is the default
 /// configuration of nodes.
-pub(super) fn promises(nodes: &Erased, family: &Family) -> String {
+pub(super) fn guarantees(nodes: &Erased, family: &Family) -> String {
     let (mut tables, single_replica) = (Vec::new(), family.single_replica_cases());
-    for promise in &family.promises {
-        let rows = promise.properties.iter().map(|property| {
+    for guarantee in &family.guarantees {
+        let rows = guarantee.properties.iter().map(|property| {
             let name = property.name;
-            let elsewhere = if promise.is_generated {
+            let elsewhere = if guarantee.is_generated {
                 "Checked by the generated scenarios."
             } else if single_replica.iter().any(|world| world.property(name).is_ok()) {
                 "Explored by the [single-replica check](../internals/single-replica-check.md)."
@@ -39,7 +39,7 @@ pub(super) fn promises(nodes: &Erased, family: &Family) -> String {
             [format!("`{name}`"), cell(property.sentence), cell(&evidence)]
         });
         let table = markdown_table(&["property", "definition", "evidence"], 0..0, rows);
-        tables.push(format!("Guaranteed {}:\n\n{table}", promise.when));
+        tables.push(format!("Guaranteed {}:\n\n{table}", guarantee.when));
     }
     tables.join("\n")
 }

@@ -50,14 +50,14 @@ pub(super) fn specified(root: &Path, protocol: &str, words: &[String]) -> Result
             Ok(chosen.collect::<Vec<_>>().join(", ") + ".\n")
         }
         Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(family, &nodes)),
-        Some(("promises", [])) => Ok(evidence::promises(&nodes, family)),
+        Some(("guarantees", [])) => Ok(evidence::guarantees(&nodes, family)),
         Some(("designs", [])) => Ok(evidence::designs(&deployment.checked)),
         Some(("limits", [])) => Ok(evidence::limits(&deployment.limits)),
         Some(("hazards", [])) => Ok(evidence::limits(&deployment.hazards)),
         Some(("safeguards", [])) => Ok(evidence::safeguards(family, &sources)),
         Some(("theorems", chosen)) => theorems::presented(family, chosen),
         Some(_) | None => Err(Failure::Usage(
-            "a specification has a page, rules, defaults, settings, promises, designs, limits, hazards, safeguards and theorems"
+            "a specification has a page, rules, defaults, settings, guarantees, designs, limits, hazards, safeguards and theorems"
                 .to_owned(),
         )),
     }

@@ -14,7 +14,7 @@ impl Narrate for Convergent {
     derived_kinds!();
 
     const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
-    const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
+    const ALL_GUARANTEES: &'static [holdfast_cluster::ProtocolGuarantee<Self>] = Self::GUARANTEES;
     const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
     const SHARED_LIVENESS: Option<Property<Self>> = Some(Property::REPLICAS_CONVERGE);
     fn message(message: &Message) -> String {

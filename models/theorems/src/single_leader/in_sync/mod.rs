@@ -53,7 +53,7 @@ pub const IN_SYNC_SET: Theorem = Theorem {
         ];
         let statements = |s: &Logs| {
             use log::statements::*;
-            [promises(s), about_replication(s), statements::about_the_registry(s)].concat()
+            [guarantees(s), about_replication(s), statements::about_the_registry(s)].concat()
         };
         let versions = vec![total_order(no_newer), !first_leader().is(registry())];
         let axioms = [epochs_and_entries(), versions].concat();

@@ -52,7 +52,7 @@ pub const JOINT_CONSENSUS: Theorem = Theorem {
         ];
         let statements = |s: &Logs| {
             use log::statements::*;
-            let parts = [promises, about_elections, about_replication, statements::about_members];
+            let parts = [guarantees, about_elections, about_replication, statements::about_members];
             parts.into_iter().flat_map(|part| part(s)).collect()
         };
         let axioms = [epochs_and_entries(), sets()].concat();

@@ -17,7 +17,7 @@ pub(crate) fn about_elections(s: &Logs) -> Statements {
 }
 
 /// What clients rely on.
-pub(crate) fn promises(s: &Logs) -> Statements {
+pub(crate) fn guarantees(s: &Logs) -> Statements {
     vec![
         (
             "an acknowledged write is in the log of the latest leader",

@@ -7,13 +7,13 @@ use holdfast_prove::prelude::*;
 use super::{contested, examined, is_majority, records};
 use crate::single_leader::log::Logs;
 use crate::single_leader::log::statements::{
-    about_commits, about_epochs, about_logs, about_losses, about_results, about_rounds, promises,
+    about_commits, about_epochs, about_logs, about_losses, about_results, about_rounds, guarantees,
 };
 use crate::single_leader::vocabulary::*;
 
 pub(super) fn all(s: &Logs) -> Statements {
     let shared = [
-        promises,
+        guarantees,
         about_results,
         about_epochs,
         about_logs,

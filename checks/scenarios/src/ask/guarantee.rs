@@ -2,7 +2,7 @@
 
 /// A guarantee to clients that people ask every product for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Promise {
+pub enum ClientGuarantee {
     /// Acknowledged updates are kept.
     Kept,
     /// A client reads its own updates.
@@ -11,7 +11,7 @@ pub enum Promise {
     Fresh,
 }
 
-impl Promise {
+impl ClientGuarantee {
     /// All guarantees, the most important first.
     pub const ALL: [Self; 3] = [Self::Kept, Self::Own, Self::Fresh];
 
@@ -44,11 +44,11 @@ impl Promise {
 #[must_use]
 pub fn is_about_lost_writes(name: &str) -> bool {
     let families = ["single-leader", "multi-leader", "multi-leader-certification"];
-    families.iter().any(|other| Promise::Kept.property(other) == name)
+    families.iter().any(|other| ClientGuarantee::Kept.property(other) == name)
 }
 
 /// The name in `family` of the property that another family calls `name`.
 #[must_use]
 pub fn in_family<'a>(name: &'a str, family: &str) -> &'a str {
-    if is_about_lost_writes(name) { Promise::Kept.property(family) } else { name }
+    if is_about_lost_writes(name) { ClientGuarantee::Kept.property(family) } else { name }
 }

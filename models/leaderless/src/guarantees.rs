@@ -13,23 +13,23 @@ use holdfast_cluster::answers::{Consistency, Reference, Specified};
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::fault_free::Recovering;
 use holdfast_cluster::judging::{Remembering, none_is_recovering};
-use holdfast_cluster::{Conditions, Promise, Property, expect_that};
+use holdfast_cluster::{Conditions, Property, ProtocolGuarantee, expect_that};
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{CONVERGENCE, FRESH_READS, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, RequestOptions};
 
-/// All promises of leaderless replication.
-pub const PROMISES: &[Promise<Leaderless>] = &[
-    Promise::new(
+/// All guarantees of leaderless replication.
+pub const GUARANTEES: &[ProtocolGuarantee<Leaderless>] = &[
+    ProtocolGuarantee::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
         "where no addition can be executed twice or bypass Paxos, and no stored write is reported as failed. Unless reads are \
          linearizable, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::DURABILITY,
-    Promise::INTERSECTION,
-    Promise::CONVERGENCE,
-    Promise::new(
+    ProtocolGuarantee::DURABILITY,
+    ProtocolGuarantee::INTERSECTION,
+    ProtocolGuarantee::CONVERGENCE,
+    ProtocolGuarantee::new(
         &[EVERY_REPLICA_SERVES],
         "where no disk loses synced data undetected, and no replica of a key is lost",
         |policy, under| {
@@ -37,7 +37,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         },
     )
     .in_random_runs(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Regular)],
         "where no limit applies, and every update is a plain write or deletion",
         |policy, under| {
@@ -46,17 +46,17 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
                 && !under.asks(reads_first)
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[MAKES_PROGRESS],
         "where no disk loses synced data, or a replica recovers after such a loss",
         Leaderless::remembers,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[REPLICAS_RECOVER],
         "with anti-entropy, where all replicas order versions in the same way and keep tombstones",
         |policy, under| policy.orders_alike(under) && policy.anti_entropy == AntiEntropy::Ranges,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NO_ACKNOWLEDGED_UPDATE_IS_LOST],
         "where later writes get later versions, no stored write is reported as failed, and fewer than w disks are lost or lose synced data",
         |policy, under| {
@@ -66,7 +66,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
                 && (under.fences_forgotten_messages() || policy.copies == policy.replicas)
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             READ_QUORUMS_MEET_WRITE_QUORUMS,
             ACKNOWLEDGED_UPDATES_ARE_STORED,
@@ -83,7 +83,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
                 && under.lost() == 0
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Linearizable)],
         "where no limit applies, and read-modify-write operations use Paxos",
         |policy, under| {
@@ -91,21 +91,21 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
                 && (policy.agreement != Agreement::Nothing || !under.asks(reads_first))
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[EQUAL_VERSIONS_ARE_EQUAL, VERSIONS_NEVER_DECREASE, PROMISES_NEVER_DECREASE],
         "where a version includes its author to break ties, and no disk loses synced data",
         |policy, under| {
             policy.orders_alike(under) && policy.ties == TieBreak::Author && under.disks_remember()
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE],
         "where later writes get later versions, no stored write is reported as failed, tombstones are kept, and no disk is lost or loses synced data",
         |policy, under| {
             policy.orders_stored_writes(under) && under.disks_remember() && under.lost() == 0
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[HINTS_ARE_KEPT_UNTIL_HANDED_OVER],
         "where hints do not expire, and no disk is lost or loses synced data",
         |policy, under| {
@@ -115,17 +115,17 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
                 && under.lost() == 0
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[REGISTERS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_ANSWERED, WHOEVER_WAITS_IS_WOKEN_AGAIN],
         "with all safeguards",
         |policy, _| policy.safeguards == Safeguards::ALL,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_PROVED],
         "with the settings that the theorems assume, where no disk loses synced data and no client chooses its own quorum",
         |policy, under| policy.steps_as_proved(under.clients) && under.disks_remember(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_RIGHT],
         "with all safeguards, where membership is fixed and no client chooses its own quorum",
         |policy, under| {
@@ -136,13 +136,13 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         },
     )
     .in_random_runs(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[HINTS_CAN_BE_HANDED_OVER, EVERY_REQUEST_IS_ANSWERED],
         "where messages are resent until they arrive, and no other fault occurs",
         |policy, under| policy.remembers(under) && under.only_delays(),
     )
     .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             HOMES_CONVERGE,
             ROWS_ARE_OF_ONE_WRITER,
@@ -153,7 +153,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         |_, _| false,
     )
     .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             CHANGES_LEAD_TO_THE_SAME_HOMES,
             SETTLED_CHANGES_ARE_KNOWN,
@@ -166,7 +166,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
 ];
 
 impl Specified for Leaderless {
-    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+    const GUARANTEES: &'static [ProtocolGuarantee<Self>] = GUARANTEES;
 
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
         self.runs_as_on_nodes(under)
@@ -198,11 +198,11 @@ impl Leaderless {
     /// coordinator that stores the key would pass its own copy on to the recovering replica.
     fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
         // Such a coordinator forgets a ballot that no other disk has, while its proposal is late.
-        let promises_alone = self.agreement != Agreement::Nothing
+        let guarantees_alone = self.agreement != Agreement::Nothing
             && self.with_smallest_quorums(under).read_quorum == 1;
         self.safeguards == Safeguards::ALL
             && (under.fences_forgotten_messages()
-                || self.copies == self.replicas && !promises_alone)
+                || self.copies == self.replicas && !guarantees_alone)
             && !under.changes_members()
     }
 

@@ -9,35 +9,37 @@ use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::fault_free::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
-use holdfast_cluster::{Conditions, FaultBudget, Promise, Property, UNLESS_LIMITED, expect_that};
+use holdfast_cluster::{
+    Conditions, FaultBudget, Property, ProtocolGuarantee, UNLESS_LIMITED, expect_that,
+};
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::LINEARIZABILITY;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 /// All guarantees of locking.
-pub const PROMISES: &[Promise<Locking>] = &[
-    Promise::new(
+pub const GUARANTEES: &[ProtocolGuarantee<Locking>] = &[
+    ProtocolGuarantee::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
         "where no disk loses synced data undetected. If all disks lose data, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::DURABILITY,
-    Promise::INTERSECTION,
-    Promise::CONVERGENCE,
-    Promise::new(
+    ProtocolGuarantee::DURABILITY,
+    ProtocolGuarantee::INTERSECTION,
+    ProtocolGuarantee::CONVERGENCE,
+    ProtocolGuarantee::new(
         &[EVERY_REPLICA_SERVES],
         "where deadlocks are prevented or time out, and no disk loses synced data undetected",
         Locking::makes_progress,
     )
     .in_random_runs(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
         "where deadlocks are prevented or time out, and no disk loses synced data undetected",
         Locking::makes_progress,
     ),
     // A restored disk may still be prepared for a finished transaction, and so may a replica that
     // an abort has not reached.
-    Promise::new(
+    ProtocolGuarantee::new(
         &[ONE_PROMISE_A_KEY],
         "where locks do not expire, no disk loses synced data, and at most one timeout or crash releases locks",
         |policy, under| {
@@ -50,22 +52,22 @@ pub const PROMISES: &[Promise<Locking>] = &[
                 && policy.life == LockLife::UntilReleased
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[COUNTERS_SHOW_NO_MORE_THAN_ASKED],
         "where no disk loses synced data undetected",
         Locking::remembers,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, GRANTS_ONLY_GROW, DISKS_HOLD_WHAT_IS_APPLIED],
         "where no disk is destroyed or loses synced data",
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Linearizable), READERS_HAVE_WHAT_WAS_ACKNOWLEDGED],
         UNLESS_LIMITED,
         |policy, under| policy.keeps(LINEARIZABILITY, under),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[ONLY_THE_OLDER_WAIT],
         "with wait-die, where locks do not expire",
         |policy, under| {
@@ -74,10 +76,10 @@ pub const PROMISES: &[Promise<Locking>] = &[
                 && policy.life == LockLife::UntilReleased
         },
     ),
-    Promise::new(&[PARTS_FIT_TOGETHER], "with all safeguards", |policy, _| {
+    ProtocolGuarantee::new(&[PARTS_FIT_TOGETHER], "with all safeguards", |policy, _| {
         policy.safeguards == Safeguards::ALL
     }),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             QUIET_MEANS_AGREED,
             REPLICAS_AGREE_IN_THE_END,
@@ -91,12 +93,12 @@ pub const PROMISES: &[Promise<Locking>] = &[
         },
     )
     .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_PROVED],
         "with all safeguards, where no disk loses synced data",
         |policy, under| policy.safeguards == Safeguards::ALL && under.disks_remember(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_RIGHT],
         "where no disk loses synced data undetected, and one disk loses none",
         Locking::keeps_a_copy,
@@ -105,7 +107,7 @@ pub const PROMISES: &[Promise<Locking>] = &[
 ];
 
 impl Specified for Locking {
-    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+    const GUARANTEES: &'static [ProtocolGuarantee<Self>] = GUARANTEES;
 
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
         self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))

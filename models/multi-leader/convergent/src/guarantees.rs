@@ -10,45 +10,45 @@ use crate::{
 use holdfast_cluster::answers::{Consistency, Overwrites, Reference, Specified};
 use holdfast_cluster::fault_free::Recovering;
 use holdfast_cluster::judging::{Converging, Remembering, none_is_recovering};
-use holdfast_cluster::{Conditions, Promise, Session, expect_that};
+use holdfast_cluster::{Conditions, ProtocolGuarantee, Session, expect_that};
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::DURABILITY;
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
 /// All guarantees of convergent replication.
-pub const PROMISES: &[Promise<Convergent>] = &[
-    Promise::new(
+pub const GUARANTEES: &[ProtocolGuarantee<Convergent>] = &[
+    ProtocolGuarantee::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
         "where merging does not depend on the order of arrival, and no request is a compare-and-set, or an addition that goes to several replicas. \
          After a lost disk or a retry at another replica, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::DURABILITY,
-    Promise::INTERSECTION,
-    Promise::CONVERGENCE,
-    Promise::new(&[EVERY_REPLICA_SERVES], "where merging does not depend on the order of arrival, and no replica that relays updates is lost", Convergent::recovers)
+    ProtocolGuarantee::DURABILITY,
+    ProtocolGuarantee::INTERSECTION,
+    ProtocolGuarantee::CONVERGENCE,
+    ProtocolGuarantee::new(&[EVERY_REPLICA_SERVES], "where merging does not depend on the order of arrival, and no replica that relays updates is lost", Convergent::recovers)
         .in_random_runs(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[MAKES_PROGRESS],
         "where no disk loses synced data undetected",
         Convergent::remembers,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[REPLICAS_RECOVER],
         "where merging does not depend on the order of arrival, and no replica that relays updates is lost",
         Convergent::recovers,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER],
         "where merging does not depend on the order of arrival, and no disk loses synced data undetected",
         Convergent::merges,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[COUNTERS_SHOW_NO_MORE_THAN_ASKED],
         "where merging does not depend on the order of arrival, and each request goes to only one replica",
         |policy, under| policy.merges(under) && !under.retries_elsewhere(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NO_WRITE_GIVES_WAY_UNSEEN, LATER_WRITES_WIN],
         "where keys are registers that keep all concurrent writes, and no disk is destroyed or loses synced data",
         |policy, under| {
@@ -59,55 +59,55 @@ pub const PROMISES: &[Promise<Convergent>] = &[
                 && under.lost() == 0
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[WRITES_REPLACE_ONLY_WHAT_WAS_SHOWN],
         "where registers keep all concurrent writes, every client sends its causal context, and no disk loses synced data undetected",
         |policy, under| policy.merges(under) && policy.overwrites(under) == Overwrites::Seen,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NO_ADDITION_IS_REMOVED_UNSEEN, NO_RESURRECTION],
         "where merging does not depend on the order of arrival, and no disk loses synced data",
         |policy, under| policy.merges(under) && under.disks_remember(),
     ),
     // With a causal context, a place refers to the text as the client saw it.
-    Promise::new(
+    ProtocolGuarantee::new(
         &[INSERTIONS_STAND_WHERE_ASKED],
         "where merging does not depend on the order of arrival, no disk loses synced data, and clients send no causal context",
         |policy, under| policy.merges(under) && under.disks_remember() && !has_contexts(under),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NO_INTERLEAVING_FORWARDS],
         "where the text type keeps characters that were typed in a row together",
         |policy, under| policy.merges(under) && policy.text == TextRule::RunsTogether,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STOCK_IS_NEVER_OVERDRAWN],
         "with escrow, where no disk loses synced data",
         |policy, under| {
             policy.merges(under) && policy.limit == Limit::Escrow && under.disks_remember()
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[CAUSES_COME_FIRST],
         "with causal delivery, where no disk loses synced data",
         |policy, under| {
             policy.remembers(under) && policy.delivery == Delivery::Causal && under.disks_remember()
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NAMES_ARE_UNIQUE, NOTHING_APPLIED_IS_FORGOTTEN],
         "where no disk loses synced data undetected",
         Convergent::remembers,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_PROVED],
         "with the settings that the theorem assumes, where no disk loses synced data",
         |policy, under| {
             policy.steps_as_proved(under.asks(Convergent::edits_text)) && under.disks_remember()
         },
     ),
-    Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, DISKS_CAN_KEEP_DIFFERENCES, PARTS_FIT_TOGETHER]),
-    Promise::new(
+    ProtocolGuarantee::always(&[DISKS_HOLD_WHAT_IS_APPLIED, DISKS_CAN_KEEP_DIFFERENCES, PARTS_FIT_TOGETHER]),
+    ProtocolGuarantee::new(
         &[
             QUIET_MEANS_AGREED,
             QUIET_MEANS_COUNTED,
@@ -118,13 +118,13 @@ pub const PROMISES: &[Promise<Convergent>] = &[
         |policy, under| policy.merges(under) && under.only_delays(),
     )
     .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NO_INTERLEAVING_BACKWARDS, OLD_COPY_KEEPS_ITS_UPDATES],
         "only in the scenarios that claim it",
         |_, _| false,
     )
     .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_RIGHT],
         "with two or more replicas, where no disk loses synced data undetected",
         |policy, under| policy.remembers(under) && policy.replicas > 1,
@@ -142,7 +142,7 @@ fn has_contexts(under: &Conditions) -> bool {
 }
 
 impl Specified for Convergent {
-    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+    const GUARANTEES: &'static [ProtocolGuarantee<Self>] = GUARANTEES;
 
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
         self.runs_as_on_nodes(under)

@@ -11,7 +11,7 @@ use crate::{
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{
-    Conditions, FaultBudget, NetworkKind, Promise, Property, Session, UNLESS_LIMITED,
+    Conditions, FaultBudget, NetworkKind, Property, ProtocolGuarantee, Session, UNLESS_LIMITED,
 };
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{
@@ -23,23 +23,23 @@ const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no 
     replica goes through recovery while the members are fixed";
 
 /// All guarantees of single-leader replication.
-pub const PROMISES: &[Promise<SingleLeader>] = &[
-    Promise::new(
+pub const GUARANTEES: &[ProtocolGuarantee<SingleLeader>] = &[
+    ProtocolGuarantee::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
         "with all safeguards. Where a write can be lost or a TTL cannot be measured, they demand only that no value is invented. Where \
          logs can diverge too, no client may repeat an addition",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::DURABILITY,
-    Promise::INTERSECTION,
-    Promise::CONVERGENCE,
-    Promise::new(&[MAKES_PROGRESS], UNLESS_LIMITED, SingleLeader::promises_progress),
-    Promise::new(
+    ProtocolGuarantee::DURABILITY,
+    ProtocolGuarantee::INTERSECTION,
+    ProtocolGuarantee::CONVERGENCE,
+    ProtocolGuarantee::new(&[MAKES_PROGRESS], UNLESS_LIMITED, SingleLeader::guarantees_progress),
+    ProtocolGuarantee::new(
         &[REPLICAS_RECOVER],
         "where the replicas would converge if none were lost",
-        SingleLeader::promises_recovery,
+        SingleLeader::guarantees_recovery,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Regular)],
         "where no limit applies, and no key has a TTL",
         |policy, under| {
@@ -48,37 +48,37 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
                 && !under.expires_keys()
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NO_ACKNOWLEDGED_UPDATE_IS_LOST, LEADERS_ARE_COMPLETE, ACKNOWLEDGED_LOGS_AGREE],
         "where every commit quorum overlaps every election quorum, and a replica whose disk loses synced data recovers from other members",
         SingleLeader::keeps_commits,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[ELECTIONS_MEET_WRITE_QUORUMS],
         "where no committed entry can be lost, and a membership change takes effect as soon as it is in the log",
         SingleLeader::has_intersecting_quorums,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NO_READ_IS_UNDONE, READERS_SEE_A_PREFIX],
         "where no committed entry can be lost, and readers see only committed entries",
         SingleLeader::shows_commits,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Linearizable)],
         "where no limit applies, and no key has a TTL",
         SingleLeader::reads_linearizably,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[ONE_LEADER_PER_EPOCH, LOGS_MATCH, REQUESTS_ARE_APPENDED_ONCE],
         "where followers truncate conflicting entries, and a replica whose disk loses synced data recovers from other members",
         SingleLeader::keeps_logs,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE],
         "where no committed entry can be lost, and logs are written to disk",
         |policy, under| policy.keeps_commits(under) && policy.writes_log(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[ACKNOWLEDGED_UPDATES_ARE_ON_DISK],
         "where no committed entry can be lost, entries are synced before they are acknowledged, and no disk is lost or loses synced data",
         |policy, under| {
@@ -91,19 +91,19 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
                 && !under.changes_members()
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[COMMITS_HAVE_A_QUORUM, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE, DISKS_HOLD_WHAT_WAS_SAID],
         "where the conditions for `logs-match` are met, replicas sync before they acknowledge or vote, and no disk loses synced data",
         |policy, under| policy.keeps_logs(under) && policy.syncs(under),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[ELECTIONS_HAVE_A_QUORUM, CHANGES_WAIT_FOR_A_COMMIT, EPOCHS_NEVER_DECREASE],
         "where a majority elects the leader, members change one at a time, everything is synced, and no disk loses synced data",
         |policy, under| {
             policy.elects_by_majority() && !policy.changes_jointly() && policy.syncs(under)
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[CANDIDACIES_HAVE_A_QUORUM],
         "with pre-vote, where members change one at a time and no leader transfers its leadership",
         |policy, _| {
@@ -112,7 +112,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
                 && !policy.hands_over()
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[READS_HAVE_A_QUORUM],
         "where the conditions for `logs-match` are met, a membership change takes effect as soon as it is in the log, and no \
          leader resumes its epoch after a restart",
@@ -125,12 +125,12 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
                 && !resumes_its_epoch
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[ACKNOWLEDGED_POSITIONS_NEVER_DECREASE],
         "where no committed entry can be lost, and no disk loses synced data",
         |policy, under| policy.keeps_commits(under) && under.disks_remember(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NEW_MEMBERS_HOLD_THE_LOG],
         "where new replicas join as learners, no committed entry can be lost, and no disk loses synced data",
         |policy, under| {
@@ -139,17 +139,17 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
                 && under.disks_remember()
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[WHOEVER_MAY_LEAD_IS_COMPLETE, LEADERS_WAIT_FOR_THE_REGISTERED],
         "where no committed entry can be lost, and a registry records the in-sync set",
         |policy, under| policy.keeps_commits(under) && policy.appoints_from_in_sync_set(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[REPLICAS_ARE_WELL_FORMED, UNHEARD_LEADERS_LEAVE],
         "with all safeguards",
         |policy, _| policy.safeguards == Safeguards::ALL,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             LEADERS_ARE_REMEMBERED,
             EARLIER_EPOCHS_ARE_IGNORED,
@@ -168,10 +168,12 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
         |policy, under| policy.keeps_commits(under) && policy.syncs(under),
     )
     .in_the_table(),
-    Promise::new(&[REFINES_THE_PROOF], WITH_A_THEOREM, SingleLeader::has_a_theorem),
-    Promise::new(&[STEPS_ARE_PROVED], WITH_A_THEOREM, SingleLeader::has_a_theorem).in_the_table(),
-    Promise::new(&[STEPS_ARE_RIGHT], WITH_A_THEOREM, SingleLeader::has_a_theorem).in_random_runs(),
-    Promise::new(
+    ProtocolGuarantee::new(&[REFINES_THE_PROOF], WITH_A_THEOREM, SingleLeader::has_a_theorem),
+    ProtocolGuarantee::new(&[STEPS_ARE_PROVED], WITH_A_THEOREM, SingleLeader::has_a_theorem)
+        .in_the_table(),
+    ProtocolGuarantee::new(&[STEPS_ARE_RIGHT], WITH_A_THEOREM, SingleLeader::has_a_theorem)
+        .in_random_runs(),
+    ProtocolGuarantee::new(
         &[
             SURVIVORS_SERVE,
             HEARD_LEADERS_ARE_KEPT,
@@ -182,7 +184,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
         |_, _| false,
     )
     .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             CONVERGES,
             EVERY_REQUEST_IS_ANSWERED,
@@ -200,7 +202,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
 ];
 
 impl Specified for SingleLeader {
-    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+    const GUARANTEES: &'static [ProtocolGuarantee<Self>] = GUARANTEES;
 
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
@@ -371,7 +373,7 @@ impl SingleLeader {
 
     /// Whether the cluster serves again once faults end, if enough replicas run.
     #[must_use]
-    pub fn promises_progress(&self, under: &Conditions) -> bool {
+    pub fn guarantees_progress(&self, under: &Conditions) -> bool {
         // The fault-free period heals a partial partition that the settings do not tolerate, unless
         // enough replicas reach each other. These may still renew the lease of a deaf leader:
         // `deaf-leader-renews-its-lease`.
@@ -384,7 +386,7 @@ impl SingleLeader {
 
     /// Whether the replicas catch up with each other once faults end, if enough of them run.
     #[must_use]
-    pub fn promises_recovery(&self, under: &Conditions) -> bool {
-        self.promises_progress(under) && !self.may_diverge(under)
+    pub fn guarantees_recovery(&self, under: &Conditions) -> bool {
+        self.guarantees_progress(under) && !self.may_diverge(under)
     }
 }

@@ -9,22 +9,24 @@ use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::fault_free::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
-use holdfast_cluster::{Conditions, Promise, Property, Session, UNLESS_LIMITED, expect_that};
+use holdfast_cluster::{
+    Conditions, Property, ProtocolGuarantee, Session, UNLESS_LIMITED, expect_that,
+};
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{DURABILITY, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
 /// All guarantees of home regions.
-pub const PROMISES: &[Promise<HomeRegion>] = &[
-    Promise::new(
+pub const GUARANTEES: &[ProtocolGuarantee<HomeRegion>] = &[
+    ProtocolGuarantee::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
         "where no disk loses synced data undetected, and no addition is repeated after a takeover. Where a write can be lost, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::DURABILITY,
-    Promise::INTERSECTION,
-    Promise::CONVERGENCE,
-    Promise::new(
+    ProtocolGuarantee::DURABILITY,
+    ProtocolGuarantee::INTERSECTION,
+    ProtocolGuarantee::CONVERGENCE,
+    ProtocolGuarantee::new(
         &[EVERY_REPLICA_SERVES],
         "where no disk loses synced data undetected, no read goes to a home region that is lost, and no restored disk loses a write with a huge made-up token",
         |policy, under| {
@@ -33,7 +35,7 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         },
     )
     .in_random_runs(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             MAKES_PROGRESS,
             REPLICAS_RECOVER,
@@ -43,7 +45,7 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         "where no disk loses synced data undetected",
         HomeRegion::remembers,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             ONE_HOME_AT_A_TIME,
             ONE_HOME_PER_EPOCH,
@@ -54,49 +56,49 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         "where no region takes over keys from a silent region, and no disk loses synced data undetected",
         |policy, under| policy.remembers(under) && !policy.takes_over(&under.for_limits_of(policy)),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED],
         "where no region takes over keys from a silent region, and no disk is destroyed or loses synced data",
         HomeRegion::keeps_homes,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Linearizable)],
         UNLESS_LIMITED,
         |policy, under| policy.keeps(LINEARIZABILITY, under),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[SNAPSHOTS_ARE_COMPLETE],
         "where a disk that loses synced data is recovered",
         HomeRegion::remembers,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[WHAT_SOMEBODY_LACKS_IS_KEPT],
         "where no disk is destroyed or loses synced data",
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
     // Otherwise entries of a region also arrive through others.
-    Promise::new(
+    ProtocolGuarantee::new(
         &[WHOEVER_IS_HEARD_IS_NOT_SUSPECTED],
         "with two regions, where no disk loses synced data",
         |policy, under| !policy.relays() && under.disks_remember(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_PROVED],
         "with two or more regions, where none takes over keys from a silent region and no disk loses synced data",
         |policy, under| policy.steps_as_proved() && under.disks_remember(),
     ),
-    Promise::always(&[
+    ProtocolGuarantee::always(&[
         ONLY_SILENT_HOMES_ARE_REPLACED,
         DISKS_HOLD_WHAT_IS_APPLIED,
         PARTS_FIT_TOGETHER,
     ]),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED],
         "where messages are repeated until they arrive, and nothing else goes wrong",
         |policy, under| policy.remembers(under) && under.only_delays(),
     )
     .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_RIGHT],
         "with two or more regions, where no disk loses synced data undetected",
         |policy, under| policy.remembers(under) && policy.replicas > 1,
@@ -105,7 +107,7 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
 ];
 
 impl Specified for HomeRegion {
-    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+    const GUARANTEES: &'static [ProtocolGuarantee<Self>] = GUARANTEES;
 
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
         self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))

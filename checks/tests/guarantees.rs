@@ -21,7 +21,7 @@ use holdfast_models::settings::limits::{
 use holdfast_models::settings::{Configured, Deployed, Deployment, GivenUp};
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_scenarios::promised::is_checked;
+use holdfast_scenarios::guaranteed::is_checked;
 
 use crate::support::defined::Defined;
 
@@ -42,7 +42,7 @@ macro_rules! of_all {
 #[test]
 fn every_property_says_where_it_is_promised() {
     fn silent<P: Defined>() -> Vec<String> {
-        let listed = || P::PROMISES.iter().flat_map(|promise| promise.properties);
+        let listed = || P::ALL_GUARANTEES.iter().flat_map(|guarantee| guarantee.properties);
         let silent =
             P::definition().properties.iter().filter(|it| listed().all(|of| of.name != it.name));
         silent.map(|property| format!("{}: {}", P::definition().name, property.name)).collect()
@@ -59,13 +59,14 @@ fn no_scenario_violates_what_its_settings_promise() {
             if !is_checked((P::definition(), &scenario.protocol), &conditions) {
                 continue;
             }
-            let made =
-                P::PROMISES.iter().filter(|it| it.is_made(scenario.protocol.typed(), &conditions));
-            for promised in made.flat_map(|promise| promise.properties) {
+            let made = P::ALL_GUARANTEES
+                .iter()
+                .filter(|it| it.is_made(scenario.protocol.typed(), &conditions));
+            for guaranteed in made.flat_map(|guarantee| guarantee.properties) {
                 let mut claims =
-                    scenario.verdicts.iter().filter(|(it, _)| it.name == promised.name);
+                    scenario.verdicts.iter().filter(|(it, _)| it.name == guaranteed.name);
                 if claims.any(|(_, verdict)| matches!(verdict, Verdict::Violated { .. })) {
-                    broken.push(format!("{}: {}", scenario.name, promised.name));
+                    broken.push(format!("{}: {}", scenario.name, guaranteed.name));
                 }
             }
         }
@@ -239,8 +240,8 @@ fn guarantees<P: Deployed>() -> impl Iterator<Item = &'static str> {
 }
 
 fn is_demanded<P: Defined>(policy: &P, guarantee: &str, under: &Conditions) -> bool {
-    let made = P::PROMISES.iter().filter(|promise| promise.is_made(policy, under));
-    let mut names = made.flat_map(|promise| promise.properties).map(|it| it.name);
+    let made = P::ALL_GUARANTEES.iter().filter(|wanted| wanted.is_made(policy, under));
+    let mut names = made.flat_map(|wanted| wanted.properties).map(|it| it.name);
     names.any(|it| it == guarantee || (it, guarantee) == (LINEARIZABILITY, FRESH_READS))
 }
 

@@ -16,7 +16,7 @@ use crate::invariants::{
 /// Whether a configuration guarantees a property under the faults and requests of one scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Promised {
+pub enum Guaranteed {
     /// The property is guaranteed, so a violation is a bug.
     Here,
     /// The property is guaranteed only under other settings or faults, which the text names.
@@ -32,20 +32,20 @@ pub enum Promised {
 /// A protocol with one of its configurations.
 pub type Configured<'a> = (&'a AnyDefinition, &'a Erased);
 
-/// Like [`promised`], for any settings.
-pub(crate) fn promised_if_checked(
+/// Like [`guaranteed`], for any settings.
+pub(crate) fn guaranteed_if_checked(
     (definition, protocol): Configured<'_>,
     property: &str,
     workload: Workload,
-) -> Promised {
-    match promised((definition, protocol), property, workload) {
-        Promised::Here
+) -> Guaranteed {
+    match guaranteed((definition, protocol), property, workload) {
+        Guaranteed::Here
             if !is_checked(
                 (definition, protocol),
                 &Conditions::of(workload.environment, workload.clients),
             ) =>
         {
-            Promised::Unchecked
+            Guaranteed::Unchecked
         }
         other => other,
     }
@@ -61,13 +61,13 @@ pub fn is_checked((definition, protocol): Configured<'_>, under: &Conditions) ->
 
 /// Looks up whether `protocol`, which is a checked design or a preset, guarantees `property`. It
 /// may do so through a stronger guarantee.
-pub(crate) fn promised(
+pub(crate) fn guaranteed(
     (definition, protocol): Configured<'_>,
     property: &str,
     workload: Workload,
-) -> Promised {
-    if definition.promises.is_empty() {
-        return Promised::Unknown;
+) -> Guaranteed {
+    if definition.guarantees.is_empty() {
+        return Guaranteed::Unknown;
     }
     let is_derived = !definition.invariants.is_empty() && !is_listed(definition, property);
     if let Some(invariant) = Invariant::named(property).filter(|_| is_derived) {
@@ -79,12 +79,14 @@ pub(crate) fn promised(
         _ => listed.name == property,
     };
     let conditions = Conditions::of(workload.environment, workload.clients);
-    let mut about =
-        definition.promises.iter().filter(|promise| promise.properties.iter().any(stands_for_it));
-    if about.clone().any(|promise| (promise.is_made)(protocol, &conditions)) {
-        return Promised::Here;
+    let mut about = definition
+        .guarantees
+        .iter()
+        .filter(|guarantee| guarantee.properties.iter().any(stands_for_it));
+    if about.clone().any(|guarantee| (guarantee.is_made)(protocol, &conditions)) {
+        return Guaranteed::Here;
     }
-    about.next().map_or(Promised::Nowhere, |promise| Promised::Elsewhere(promise.when))
+    about.next().map_or(Guaranteed::Nowhere, |guarantee| Guaranteed::Elsewhere(guarantee.when))
 }
 
 /// The properties of the table's columns that need no written row.
@@ -95,7 +97,7 @@ pub(crate) fn of_columns(definition: &AnyDefinition) -> impl Iterator<Item = Pro
 
 /// Whether the protocol states where it guarantees `property`.
 pub(crate) fn is_listed(definition: &AnyDefinition, property: &str) -> bool {
-    definition.promises.iter().flat_map(|it| &it.properties).any(|it| it.name == property)
+    definition.guarantees.iter().flat_map(|it| &it.properties).any(|it| it.name == property)
 }
 
 /// An invariant that is not listed is guaranteed where the properties are from which it follows.
@@ -103,7 +105,7 @@ fn of_invariant(
     (definition, protocol): Configured<'_>,
     invariant: &Invariant,
     workload: Workload,
-) -> Promised {
+) -> Guaranteed {
     let lemma = |of: &Invariant| of.lemmas(definition.name).next().unwrap_or_default();
     let mut premises = if invariant.name == REPLICAS_CONVERGE.name {
         vec![REPLICAS_RECOVER]
@@ -118,17 +120,17 @@ fn of_invariant(
         // A snapshot, for example, may lag for as long as a replica is cut off.
         premises.push(Guarantee::Regular.name());
     }
-    let mut each = premises.into_iter().map(|it| promised((definition, protocol), it, workload));
+    let mut each = premises.into_iter().map(|it| guaranteed((definition, protocol), it, workload));
     // The premises say nothing about a cluster in which too few replicas are left to serve.
     let under = Conditions::of(workload.environment, workload.clients);
     let is_whole = under.disks_remember()
         && !(under.restarts() && always_recovers(protocol))
         && under.faults().permanent_crashes == 0
         && workload.environment.down.is_empty();
-    each.find(|it| *it != Promised::Here).unwrap_or(if is_whole {
-        Promised::Here
+    each.find(|it| *it != Guaranteed::Here).unwrap_or(if is_whole {
+        Guaranteed::Here
     } else {
-        Promised::Unknown
+        Guaranteed::Unknown
     })
 }
 

@@ -8,7 +8,9 @@ use crate::{Certificate, Certification, Safeguards, Timer};
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::fault_free::Recovering;
-use holdfast_cluster::{Conditions, Promise, Property, Session, UNLESS_LIMITED, expect_that};
+use holdfast_cluster::{
+    Conditions, Property, ProtocolGuarantee, Session, UNLESS_LIMITED, expect_that,
+};
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{FRESH_READS, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
@@ -16,24 +18,26 @@ use holdfast_single_leader::recovering::Side;
 use holdfast_single_leader::{self as single_leader, Election, ReadRule, SingleLeader};
 
 /// All guarantees of certification.
-pub const PROMISES: &[Promise<Certification>] = &[
-    Promise::new(
+pub const GUARANTEES: &[ProtocolGuarantee<Certification>] = &[
+    ProtocolGuarantee::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
         "with all safeguards. Where a write can be lost or undone, or a TTL cannot be measured, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::DURABILITY,
-    Promise::INTERSECTION,
-    Promise::CONVERGENCE,
-    Promise::new(&[MAKES_PROGRESS], UNLESS_LIMITED, |policy, under| {
-        policy.safeguards == Safeguards::ALL && policy.log_for_limits().promises_progress(under)
+    ProtocolGuarantee::DURABILITY,
+    ProtocolGuarantee::INTERSECTION,
+    ProtocolGuarantee::CONVERGENCE,
+    ProtocolGuarantee::new(&[MAKES_PROGRESS], UNLESS_LIMITED, |policy, under| {
+        policy.safeguards == Safeguards::ALL && policy.log_for_limits().guarantees_progress(under)
     }),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[REPLICAS_RECOVER],
         "where the replicas would converge if none were lost",
-        |policy, under| policy.safeguards == Safeguards::ALL && policy.log.promises_recovery(under),
+        |policy, under| {
+            policy.safeguards == Safeguards::ALL && policy.log.guarantees_recovery(under)
+        },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
             DECISIONS_AGREE,
@@ -45,17 +49,17 @@ pub const PROMISES: &[Promise<Certification>] = &[
         "where the log never loses a committed entry, and replicas apply only committed entries",
         Certification::certifies,
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::SnapshotIsolation)],
         "where the log never loses a committed entry, and replicas apply only committed entries; with TTLs, `answers-are-allowed` checks it",
         |policy, under| policy.certifies(under) && !under.expires_keys(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[ELECTIONS_MEET_WRITE_QUORUMS],
         "where the quorums of the log intersect, and replicas apply only committed entries",
         |policy, under| policy.certifies(under) && policy.log.has_intersecting_quorums(under),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Serializable)],
         "where the conflict check also covers the keys that a transaction has read; with TTLs, `answers-are-allowed` checks it",
         |policy, under| {
@@ -64,19 +68,19 @@ pub const PROMISES: &[Promise<Certification>] = &[
                 && !under.expires_keys()
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[NO_WRITE_SKEW, NO_READ_ONLY_ANOMALY],
         "where the conflict check also covers the keys that a transaction has read",
         |policy, under| {
             policy.certifies(under) && policy.certificate == Certificate::ReadsAndWrites
         },
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Linearizable)],
         "where no limit applies, and no key has a TTL",
         |policy, under| policy.keeps(LINEARIZABILITY, under) && !under.expires_keys(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[Property::guarantee(Guarantee::Regular)],
         "where no limit applies, and no key has a TTL",
         |policy, under| {
@@ -85,10 +89,10 @@ pub const PROMISES: &[Promise<Certification>] = &[
                 && !under.expires_keys()
         },
     ),
-    Promise::always(&[PARTS_FIT_TOGETHER]),
-    Promise::new(&[SURVIVORS_SERVE], "only in the scenarios that claim it", |_, _| false)
+    ProtocolGuarantee::always(&[PARTS_FIT_TOGETHER]),
+    ProtocolGuarantee::new(&[SURVIVORS_SERVE], "only in the scenarios that claim it", |_, _| false)
         .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[
             QUIET_MEANS_AGREED,
             QUIET_MEANS_COUNTED,
@@ -99,12 +103,12 @@ pub const PROMISES: &[Promise<Certification>] = &[
         |policy, under| policy.certifies(under) && under.only_delays(),
     )
     .in_the_table(),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_PROVED],
         "where replicas apply committed entries only, and no key expires",
         |policy, under| policy.certifies(under) && !under.expires_keys(),
     ),
-    Promise::new(
+    ProtocolGuarantee::new(
         &[STEPS_ARE_RIGHT],
         "where replicas apply committed entries only, and no key expires",
         |policy, under| policy.certifies(under) && !under.expires_keys(),
@@ -113,7 +117,7 @@ pub const PROMISES: &[Promise<Certification>] = &[
 ];
 
 impl Specified for Certification {
-    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+    const GUARANTEES: &'static [ProtocolGuarantee<Self>] = GUARANTEES;
 
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL

@@ -1,12 +1,11 @@
-//! Describes guarantees to clients (`Promise` in the code) in words that need no knowledge of
-//! Holdfast.
+//! Describes guarantees to clients in words that need no knowledge of Holdfast.
 
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_scenarios::invariants::NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
 use super::words::Words;
 use crate::ask::Subject;
-use crate::ask::promise::Promise;
+use crate::ask::guarantee::ClientGuarantee;
 use crate::catalog::{Configuration, Family};
 use crate::verdict::Statement;
 
@@ -31,11 +30,13 @@ pub(super) const KEPT: &str = "no-acknowledged-update-is-lost";
 /// Whether the guarantee that `statement` makes is kept, as a sentence without its full stop.
 pub(super) fn says(words: &Words, of: &Family, statement: &Statement, is_kept: bool) -> String {
     let family = of.name;
-    let promise = Promise::ALL.into_iter().find(|one| one.property(family) == statement.name);
-    let promise = promise.or((statement.name == DURABILITY).then_some(Promise::Kept));
-    if let Some((product, promise)) = words.product.zip(promise) {
-        let proviso = words.proviso.as_ref().filter(|_| is_kept && promise == Promise::Kept);
-        return product.says(promise, is_kept)
+    let guarantee =
+        ClientGuarantee::ALL.into_iter().find(|one| one.property(family) == statement.name);
+    let guarantee = guarantee.or((statement.name == DURABILITY).then_some(ClientGuarantee::Kept));
+    if let Some((product, guarantee)) = words.product.zip(guarantee) {
+        let proviso =
+            words.proviso.as_ref().filter(|_| is_kept && guarantee == ClientGuarantee::Kept);
+        return product.says(guarantee, is_kept)
             + &proviso.map_or_else(String::new, |it| format!(", {it}"));
     }
     let subject = &words.subject;
