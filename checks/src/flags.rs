@@ -9,7 +9,7 @@ use holdfast_cluster::interned;
 use holdfast_contract::settings::{self, Table};
 use holdfast_scenarios::configuration::TOKENS;
 
-use crate::ask::World;
+use crate::ask::FaultModel;
 use crate::catalog::{Configuration, Family, Setting};
 use crate::error::Failure;
 
@@ -27,7 +27,7 @@ pub fn of_family(definition: &AnyDefinition, mut command: Command) -> Command {
         let about = "Clients send the token of what they have seen, and pass it on";
         command = command.arg(Arg::new(TOKENS).long(TOKENS).help(about).action(ArgAction::SetTrue));
     }
-    with_flags(command.next_help_heading("Clients, network and faults"), &World::table())
+    with_flags(command.next_help_heading("Clients, network and faults"), &FaultModel::table())
         .mut_arg("partitions", |partitions| partitions.requires("partition"))
 }
 

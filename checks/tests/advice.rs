@@ -16,10 +16,10 @@ fn a_proved_change_is_found_when_the_time_is_over() {
     let configuration =
         holdfast_check::flags::configuration(family, &flags).expect("the flags fit");
     let property = "no-acknowledged-update-is-lost";
-    let worlds = configuration.own_worlds(&[property]).expect("it has worlds");
+    let scenarios = configuration.own_scenarios(&[property]).expect("it has worlds");
     let (resources, until) =
         (&Limits::default().resources(std::iter::empty(), false), Instant::now());
-    let search = Search::new(family, (property, &worlds[0]), resources, until);
+    let search = Search::new(family, (property, &scenarios[0]), resources, until);
     let cure = search.one_setting(&configuration).expect("clean elections are proved");
     assert_eq!(cure.written, ["--election appointed"]);
 }

@@ -2,8 +2,8 @@
 
 use crate::support::binary::{Ran, check as run};
 
-/// Runs `check ask` for all properties, only in the smallest worlds. `ask_all_clears` covers larger
-/// ones.
+/// Runs `check ask` for all properties, only in the smallest scenarios. `ask_all_clears` covers
+/// larger ones.
 fn check(arguments: &[&str]) -> Ran {
     let is_refused = arguments.len() < 2 || arguments.contains(&"--help");
     if is_refused {
@@ -93,8 +93,8 @@ fn what_nothing_could_have_broken_is_not_said_to_hold() {
 
 #[test]
 fn a_promise_counts_where_it_was_put_to_the_test() {
-    // A follower refuses reads, so without a failover only the three worlds count in which a client
-    // reads at the leader.
+    // A follower refuses reads, so without a failover only the three scenarios count in which a
+    // client reads at the leader.
     let asked = check(&["ask", "single-leader", "--replicas", "2", "--suspicions", "0"]);
     assert_eq!(asked.code, 0, "{}", asked.out);
     assert!(asked.out.contains("Not reached in it: a-read-is-answered."), "{}", asked.out);

@@ -223,11 +223,11 @@ fn no_violation_of_an_invariant_is_missing_from_the_known_ways() {
 fn random_walks_with_few_retransmissions_do_not_judge_a_cluster_at_rest() {
     for family in families() {
         let usual = holdfast_check::flags::parsed(&family, &[]).expect("the defaults fit");
-        let mut walked = usual.walked_worlds().expect("the default can be asked");
+        let mut walked = usual.walked_scenarios().expect("the default can be asked");
         walked
             .retain(|it| it.environment.faults.repeats != holdfast_cluster::FaultBudget::UNLIMITED);
         assert!(!walked.is_empty(), "{}", family.name);
-        let mut judged = walked.iter().flat_map(|world| world.statements());
+        let mut judged = walked.iter().flat_map(|scenario| scenario.statements());
         assert!(judged.all(|judged| !judged.name.starts_with("quiet-means")), "{}", family.name);
     }
 }
@@ -240,7 +240,7 @@ fn members_that_change_one_by_one_lose_nothing() {
     assert!(!asked.out.contains("violated"), "{}", asked.out);
 }
 
-/// Unclean elections lose writes, though in none of the smallest worlds.
+/// Unclean elections lose writes, though in none of the smallest scenarios.
 #[test]
 fn an_answer_from_the_smallest_worlds_says_so() {
     let question = "ask single-leader --ack in-sync=1 --election appointed-unclean --eviction registered \

@@ -233,13 +233,14 @@ fn every_mentioned_scenario_and_property_exists() {
         known.extend(family.theorems.iter().map(|theorem| theorem.name.to_owned()));
         known.extend(family.properties.iter().map(|property| property.name.to_owned()));
         let single_replica = family.single_replica_cases();
-        let claims = single_replica.iter().flat_map(|world| &world.claims);
+        let claims = single_replica.iter().flat_map(|scenario| &scenario.claims);
         known.extend(claims.map(|(property, _)| property.name.to_owned()));
         let Some(generated) = family.generated() else { continue };
         known.extend(generated.features().into_iter().map(str::to_owned));
-        let worlds = ["", "election=pre-vote+read"].into_iter().flat_map(|it| generated.world(it));
-        for world in worlds.chain(generated.walked()) {
-            known.extend(world.claims.iter().map(|(property, _)| property.name.to_owned()));
+        let scenarios =
+            ["", "election=pre-vote+read"].into_iter().flat_map(|it| generated.scenario(it));
+        for scenario in scenarios.chain(generated.walked()) {
+            known.extend(scenario.claims.iter().map(|(property, _)| property.name.to_owned()));
         }
     }
     for entry in entries(&families) {

@@ -31,14 +31,19 @@ fn a_plan_accounts_for_every_pair_and_is_always_the_same() {
     let pairs = of.covered + of.impossible + of.idle.len() + of.too_large.len();
     assert_eq!(pairs, of.features * (of.features - 1) / 2);
     assert!(of.covered > pairs * 4 / 5 && of.never_acting.is_empty(), "{of:?}");
-    assert!(plan.worlds().map(|world| world.name).eq(again.worlds().map(|world| world.name)));
+    assert!(
+        plan.scenarios()
+            .map(|scenario| scenario.name)
+            .eq(again.scenarios().map(|scenario| scenario.name))
+    );
 }
 
 #[test]
 fn a_world_has_the_settings_of_nodes_and_promises_progress() {
     let families = families();
-    let world = find(&families, "single-leader:crash").expect("it has that feature");
-    let settings: Vec<_> = world.settings().iter().map(|it| (it.flag, it.value.as_str())).collect();
+    let scenario = find(&families, "single-leader:crash").expect("it has that feature");
+    let settings: Vec<_> =
+        scenario.settings().iter().map(|it| (it.flag, it.value.as_str())).collect();
     let of_nodes = [
         ("persistence", "in-parallel"),
         ("rejoin", "in-doubt"),
@@ -47,7 +52,7 @@ fn a_world_has_the_settings_of_nodes_and_promises_progress() {
     ];
     assert!(of_nodes.iter().all(|it| settings.contains(it)), "{settings:?}");
     for property in ["makes-progress", "no-acknowledged-update-is-lost", "everything-happens"] {
-        assert!(world.property(property).is_ok(), "{property}");
+        assert!(scenario.property(property).is_ok(), "{property}");
     }
     let asynchronous = find(&families, "single-leader:failover+ack=async").expect("nodes run it");
     assert!(asynchronous.property("no-acknowledged-update-is-lost").is_err());

@@ -176,7 +176,8 @@ fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
         let is_preset = |of: &CheckedDesign| P::CHECKED.presets.iter().any(|it| it.name == of.name);
         let mut wrong = Vec::new();
         for seed in 0..640 {
-            let run = generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
+            let run =
+                generated.scenario(&format!("seed={seed}")).expect("every seed has a scenario");
             let chosen =
                 Vec::from_iter(run.settings().iter().map(|it| (it.flag, it.value.as_str())));
             let policy = table.read(chosen).expect("the settings were printed");

@@ -60,10 +60,11 @@ fn configured(words: &str) -> Configuration {
 fn violated(configuration: &Configuration) -> BTreeSet<&'static str> {
     let supervisor = Supervisor::new(4 << 30);
     let mut violated = BTreeSet::new();
-    for world in configuration.small_worlds().expect("its limits fit") {
+    for scenario in configuration.small_scenarios().expect("its limits fit") {
         let handle = supervisor.watch(Duration::from_secs(1));
-        let found = world.cluster.explore(&Sought::Everything, SearchOptions::default(), &handle);
-        let judged = world.statements().zip(&found.traces);
+        let found =
+            scenario.cluster.explore(&Sought::Everything, SearchOptions::default(), &handle);
+        let judged = scenario.statements().zip(&found.traces);
         let broken = judged.filter(|(what, trace)| what.kind.is_safety() && trace.is_some());
         violated.extend(broken.map(|(what, _)| what.name));
     }

@@ -24,7 +24,7 @@ fn clusters_without(safeguard: Safeguard) -> impl Iterator<Item = (u64, AnyClust
         .generated()
         .expect("nodes run it");
     (0..400).filter_map(move |seed| {
-        let drawn = generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
+        let drawn = generated.scenario(&format!("seed={seed}")).expect("every seed has a scenario");
         let (environment, clients) = (drawn.environment, drawn.clients);
         let (under, correct) = (Conditions::of(environment, clients), SingleLeader::majority(3));
         let protocol = SingleLeader { safeguards: Safeguards::ALL.without(safeguard), ..correct };
@@ -86,7 +86,7 @@ fn long_runs_find_ten_missing_safeguards_with_traces_of_at_most_forty_steps() {
 fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
     for family in families() {
         let Some(generated) = family.generated() else { continue };
-        let long_runs = (0..320).flat_map(|seed| generated.world(&format!("seed={seed}")));
+        let long_runs = (0..320).flat_map(|seed| generated.scenario(&format!("seed={seed}")));
         let sizes: BTreeSet<_> = long_runs.map(|it| it.cluster.columns()).collect();
         let drawn = generated.walked();
         let settings: BTreeSet<_> = drawn.iter().map(|it| format!("{:?}", it.settings())).collect();
@@ -115,7 +115,7 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
         assert!(missing.len() > 20, "{} has no list", family.name);
         for seed in 0..RandomRuns::Drawn(generated.clone()).usual_count() {
             let drawn =
-                generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
+                generated.scenario(&format!("seed={seed}")).expect("every seed has a scenario");
             let cluster = drawn.cluster;
             cluster.inputs(seed, Options::USUAL.steps, &mut |input, readings, _| {
                 shapes(input, readings).iter().for_each(|it| _ = missing.remove(it.as_str()));

@@ -16,15 +16,15 @@ const PROPERTY: &str = "steps-are-right";
 fn steps_are_right_in_whole_clusters_too() {
     for family in families() {
         let Some(generated) = family.generated() else { continue };
-        let (mut worlds, mut steps) = (generated.walked_judging(PROPERTY), 0);
-        worlds.retain(|it| it.property(PROPERTY).is_ok());
-        for world in some(worlds, 3) {
-            let mut walking = world.cluster.walking(100_000);
-            let sought = [world.property(PROPERTY).expect("it is judged")];
+        let (mut scenarios, mut steps) = (generated.walked_judging(PROPERTY), 0);
+        scenarios.retain(|it| it.property(PROPERTY).is_ok());
+        for scenario in some(scenarios, 3) {
+            let mut walking = scenario.cluster.walking(100_000);
+            let sought = [scenario.property(PROPERTY).expect("it is judged")];
             let walked = supervised(|handle| walking(0..6, 1_000, &sought, handle));
             let found = walked.violated.first().map(|(_, seed, trace)| (seed, &trace.violation));
-            assert_eq!(found, None, "{}", world.name);
-            assert!(walked.panicked.is_none(), "{}", world.name);
+            assert_eq!(found, None, "{}", scenario.name);
+            assert!(walked.panicked.is_none(), "{}", scenario.name);
             steps += walked.steps;
         }
         assert!(steps > 1_000, "{}: {steps} steps", family.name);
@@ -47,7 +47,7 @@ fn each_protocol_of_nodes_has_every_size_and_every_setting() {
         let settings = generated
             .features()
             .into_iter()
-            .filter(|it| it.contains('=') && generated.world(it).is_ok())
+            .filter(|it| it.contains('=') && generated.scenario(it).is_ok())
             .map(|it| format!("+{it}"));
         let missing: Vec<_> = sizes
             .chain(settings)
@@ -59,20 +59,18 @@ fn each_protocol_of_nodes_has_every_size_and_every_setting() {
 
 #[test]
 fn a_run_reports_its_replicas_alone() {
-    let scenarios = find_protocol(&protocols(), "home-region")
-        .expect("it is built")
-        .single_replica_cases()
-        .len();
+    let scenarios = family(&families(), "home-region").expect("it is built").alone().len();
     let ran = check(&["run", "home-region:alone", "--format", "json"]);
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
     let report: Value = serde_json::from_str(&ran.out).expect("it is JSON");
     assert_eq!(
         (&report["alone"][0]["worlds"], &report["alone"][0]["right"]),
-        (&worlds.into(), &worlds.into())
+        (&scenarios.into(), &scenarios.into())
     );
     let summary = check(&["run", "home-region:alone"]).out;
     assert!(
-        summary.contains(&format!("Single-replica check: {worlds} of {worlds} cases passed.")),
+        summary
+            .contains(&format!("Single-replica check: {scenarios} of {scenarios} cases passed.")),
         "{summary}"
     );
     for (filter, said) in [

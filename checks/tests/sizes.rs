@@ -59,7 +59,7 @@ fn assert_exceeded<P: Defined>(limits: &[Limit<P>]) {
         .expect("nodes run it");
     let mut left = limits.to_vec();
     for seed in 0..RandomRuns::Drawn(generated.clone()).usual_count() {
-        let drawn = generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
+        let drawn = generated.scenario(&format!("seed={seed}")).expect("every seed has a scenario");
         let cluster = drawn.cluster;
         cluster.inputs(seed, Options::USUAL.steps, &mut |input, readings, (view, me)| {
             view.typed::<P, _>(|view| {

@@ -177,7 +177,7 @@ impl Trials<'_> {
             reaching.into_iter().partition(|(name, _)| name.contains(SEED));
         let (single_replica, whole): (Scenarios<'_>, _) =
             searches.into_iter().partition(|(name, _)| name.contains(SINGLE_REPLICA));
-        let (worlds, mut scenarios): (Scenarios<'_>, _) =
+        let (cases, mut scenarios): (Scenarios<'_>, _) =
             whole.into_iter().partition(|(name, _)| name.contains(SEPARATOR));
         let mut stage = |fate: Fate, scenarios: &[(&str, Cost)]| match effort(&fate) {
             Some(steps) => {
@@ -196,8 +196,8 @@ impl Trials<'_> {
             rest.sort_by_key(|(name, cost)| cost.steps.saturating_mul(rarity[name].pow(2)));
             fate = stage(fate, rest)?;
         }
-        let some = if effort(&fate) == Some(usize::MAX) { worlds.clone() } else { spread(&worlds) };
-        let left = worlds.len() - some.len();
+        let some = if effort(&fate) == Some(usize::MAX) { cases.clone() } else { spread(&cases) };
+        let left = cases.len() - some.len();
         fate = stage(fate, &some)?.and(Fate::Survived { tried: 0, unfinished: 0, left });
         if fate.is_detected() { Ok(fate) } else { stage(fate, &runs) }
     }
@@ -217,9 +217,9 @@ fn split_by_cost<T>(
     scenarios.split_at_mut(count.max(1).min(scenarios.len()))
 }
 
-/// [`SOME_GENERATED`] of `worlds`, evenly spaced.
-fn spread<T: Copy>(worlds: &[T]) -> Vec<T> {
-    worlds.iter().copied().step_by(worlds.len().div_ceil(SOME_GENERATED).max(1)).collect()
+/// [`SOME_GENERATED`] of `scenarios`, evenly spaced.
+fn spread<T: Copy>(scenarios: &[T]) -> Vec<T> {
+    scenarios.iter().copied().step_by(scenarios.len().div_ceil(SOME_GENERATED).max(1)).collect()
 }
 
 /// Tries a mutant that `program` has without a switch, in all of the `wanted` scenarios if need be.

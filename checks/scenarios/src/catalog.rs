@@ -151,8 +151,8 @@ pub fn select<'a>(
             "{filter} is a random run: repeat it with `simulate`, `explain` or `explore`"
         )));
     }
-    if let Some(world) = generated(families, filter) {
-        return Ok(vec![world?]);
+    if let Some(scenario) = generated(families, filter) {
+        return Ok(vec![scenario?]);
     }
     let selected: Vec<_> = entries(families).filter(|entry| entry.matches(filter)).collect();
     if selected.is_empty() {
@@ -167,8 +167,8 @@ pub fn select<'a>(
 /// # Errors
 /// If there is none, or if it is invalid.
 pub fn find<'a>(families: &'a [Family], name: &str) -> Result<&'a AnyScenario, Failure> {
-    if let Some(world) = generated(families, name) {
-        return world;
+    if let Some(scenario) = generated(families, name) {
+        return scenario;
     }
     let found = entries(families).find(|entry| entry.name == name).ok_or_else(|| {
         Failure::Usage(unknown("scenario", name, entries(families).map(|entry| entry.name)))
@@ -197,19 +197,19 @@ fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a AnyScenar
     }
     let (of, features) = name.split_once(SEPARATOR)?;
     let family = family(families, of).ok()?;
-    let world = if name[of.len()..].starts_with(SINGLE_REPLICA) {
-        let world = single_replica::scenarios(
+    let case = if name[of.len()..].starts_with(SINGLE_REPLICA) {
+        let case = single_replica::scenarios(
             family.definition,
             Wanted::Named(&format!("{}{SEPARATOR}{features}", family.name)),
         )
         .pop();
-        let names = || family.single_replica_cases().into_iter().map(|world| world.name);
-        world.ok_or_else(|| Failure::Usage(unknown("world", name, names())))
+        let names = || family.single_replica_cases().into_iter().map(|case| case.name);
+        case.ok_or_else(|| Failure::Usage(unknown("world", name, names())))
     } else {
-        family.generated()?.world(features)
+        family.generated()?.scenario(features)
     };
     // The leak is bounded, because a command names only one scenario.
-    Some(world.map(|world| &*Box::leak(Box::new(world))))
+    Some(case.map(|case| &*Box::leak(Box::new(case))))
 }
 
 /// The family with the name or alias `name`.

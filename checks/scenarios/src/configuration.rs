@@ -16,7 +16,7 @@ use holdfast_contract::settings::{self, GivenUp};
 use holdfast_contract::vocabulary::ReplicaSet;
 
 use crate::ask::limits::Limits;
-use crate::ask::{self, Attempt, Question, Subjects, Way, World};
+use crate::ask::{self, Attempt, FaultModel, Question, Subjects, Way};
 use crate::error::Failure;
 use crate::explore::AnyCluster;
 use crate::guaranteed::{Guaranteed, guaranteed_if_checked};
@@ -30,7 +30,7 @@ pub const TOKENS: &str = "tokens";
 /// Command lines, products and cluster files are all read into it.
 #[derive(Clone)]
 pub struct Configuration {
-    world: World,
+    fault_model: FaultModel,
     pub(crate) question: Question,
     /// The settings and limits that were set explicitly.
     said: Vec<Setting>,
@@ -61,18 +61,18 @@ impl Configuration {
         })?;
         let (tokens, others): (Vec<_>, Vec<_>) =
             said.iter().cloned().partition(|it| definition.has_tokens && it.flag == TOKENS);
-        let limits = World::table();
+        let limits = FaultModel::table();
         let (given, own): (Vec<_>, Vec<_>) =
             others.into_iter().partition(|it| limits.find(it.flag).is_some());
-        let mut world = World::read(given)?;
-        world.tokens = tokens.iter().any(|it| it.value == "true");
+        let mut fault_model = FaultModel::read(given)?;
+        fault_model.tokens = tokens.iter().any(|it| it.value == "true");
         let protocol = read(table, &own)?;
-        let mut checklist = checklist(definition, &protocol, world.data);
-        if world.tokens {
+        let mut checklist = checklist(definition, &protocol, fault_model.data);
+        if fault_model.tokens {
             checklist.session = Session::WithToken;
         }
         Ok(Self {
-            world,
+            fault_model,
             question: Question { definition, protocol, checklist, wanted: None },
             said,
         })
@@ -117,7 +117,7 @@ impl Configuration {
     /// The limits on clients, network and faults that were set explicitly.
     #[must_use]
     pub fn limits(&self) -> &[Setting] {
-        &self.world.given
+        &self.fault_model.given
     }
 
     /// All settings of the protocol.
@@ -210,7 +210,7 @@ impl Configuration {
     /// The properties that hold for any number of replicas, each with the theorem. Guarantees come
     /// first.
     pub fn proved(&self) -> Vec<Proved> {
-        ask::cited(&self.world, &self.question)
+        ask::cited(&self.fault_model, &self.question)
     }
 
     /// The guarantees about which nodes with these settings warn.
@@ -223,7 +223,7 @@ impl Configuration {
     /// The guarantees that the protocol's limits withhold under the faults of the flags.
     #[must_use]
     pub fn withheld(&self) -> Vec<GivenUp> {
-        let limits = Limits::of(&self.world, &self.question).ok();
+        let limits = Limits::of(&self.fault_model, &self.question).ok();
         let (members, replicas) = (self.question.members, self.question.replicas);
         let members = if members.is_empty() { ReplicaSet::first(replicas) } else { members };
         let both = self.definition().deployment.as_ref().zip(limits);
@@ -234,7 +234,7 @@ impl Configuration {
     /// Whether the flags allow all faults of a scenario, those of its preparation included.
     #[must_use]
     pub fn allows(&self, workload: Workload) -> bool {
-        Limits::of(&self.world, &self.question).is_ok_and(|it| it.cover(workload))
+        Limits::of(&self.fault_model, &self.question).is_ok_and(|it| it.cover(workload))
     }
 
     /// How it differs from the checked designs of its protocol, unless it is one.
@@ -254,12 +254,12 @@ impl Configuration {
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
-    pub fn walked_worlds(&self) -> Result<Vec<Attempt>, Failure> {
-        let mut all = self.small_worlds()?;
-        all.extend(ask::written(&self.world, &self.question)?);
+    pub fn walked_scenarios(&self) -> Result<Vec<Attempt>, Failure> {
+        let mut all = self.small_scenarios()?;
+        all.extend(ask::written(&self.fault_model, &self.question)?);
         if self.has_registers() {
-            all.extend(ask::grown(&self.world, &self.question)?);
-            all.extend(ask::drawn(&self.world, &self.question)?);
+            all.extend(ask::grown(&self.fault_model, &self.question)?);
+            all.extend(ask::drawn(&self.fault_model, &self.question)?);
         }
         Ok(all)
     }
@@ -268,18 +268,18 @@ impl Configuration {
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
-    pub fn small_worlds(&self) -> Result<Vec<Attempt>, Failure> {
+    pub fn small_scenarios(&self) -> Result<Vec<Attempt>, Failure> {
         if !self.has_registers() {
             return Ok(Vec::new());
         }
-        ask::workloads(&self.world, self.question.clone())
+        ask::workloads(&self.fault_model, self.question.clone())
     }
 
     /// The generated scenarios for `properties`, with the trials of the table that suit them.
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
-    pub fn own_worlds(&self, properties: &[&'static str]) -> Result<Vec<Attempt>, Failure> {
+    pub fn own_scenarios(&self, properties: &[&'static str]) -> Result<Vec<Attempt>, Failure> {
         if !self.has_registers() {
             return Ok(Vec::new());
         }
@@ -289,13 +289,13 @@ impl Configuration {
             0 => !it.properties.contains(&FRESH),
             _ => properties.contains(&WRITABLE),
         };
-        let mut found = ask::trials(&self.world, &question, TRIALS.iter().filter(is_tried))?;
-        found.extend(ask::workloads(&self.world, question.clone())?);
+        let mut found = ask::trials(&self.fault_model, &question, TRIALS.iter().filter(is_tried))?;
+        found.extend(ask::workloads(&self.fault_model, question.clone())?);
         // Some settings only have an effect after more faults. A controller is one more
         // participant, with a timer for each replica: two suspicions then take millions of states
         // where a client reads, and the known ways already cover that case.
         if question.spared.is_empty() {
-            found.extend(ask::grown(&self.world, &question)?);
+            found.extend(ask::grown(&self.fault_model, &question)?);
         }
         Ok(found)
     }
@@ -305,7 +305,7 @@ impl Configuration {
     /// # Errors
     /// If a limit names a replica that does not exist.
     pub fn row(&self, properties: &[&'static str]) -> Result<Vec<Attempt>, Failure> {
-        ask::trials(&self.world, &self.about(properties), TRIALS.iter())
+        ask::trials(&self.fault_model, &self.about(properties), TRIALS.iter())
     }
 
     /// Whether a read-modify-write operation runs as a separate read and write, so that other
@@ -320,7 +320,7 @@ impl Configuration {
     /// # Errors
     /// If a limit names a replica that does not exist.
     pub fn tried(&self, ways: &[Way]) -> Result<Vec<Attempt>, Failure> {
-        ask::tried(&self.world, &self.question, ways)
+        ask::tried(&self.fault_model, &self.question, ways)
     }
 
     /// The scenario that models a recorded run of `clients`, which violated `guarantee`.
@@ -328,7 +328,7 @@ impl Configuration {
     /// # Errors
     /// If a limit names a replica that does not exist.
     pub fn recorded(&self, guarantee: Guarantee, clients: &[Client]) -> Result<Attempt, Failure> {
-        ask::recorded(&self.world, &self.question, guarantee, clients)
+        ask::recorded(&self.fault_model, &self.question, guarantee, clients)
     }
 
     fn about(&self, properties: &[&'static str]) -> Question {
@@ -351,7 +351,7 @@ impl Configuration {
 
 impl PartialEq for Configuration {
     fn eq(&self, other: &Self) -> bool {
-        self.protocol() == other.protocol() && self.world == other.world
+        self.protocol() == other.protocol() && self.fault_model == other.fault_model
     }
 }
 

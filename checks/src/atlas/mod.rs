@@ -72,8 +72,8 @@ fn question(
     wanted: &[&'static str],
     ways: &[Way],
 ) -> Result<Decision, Failure> {
-    let worlds = configuration.own_worlds(wanted)?;
-    let judged = || worlds.iter().flat_map(|world| world.statements());
+    let scenarios = configuration.own_scenarios(wanted)?;
+    let judged = || scenarios.iter().flat_map(|scenario| scenario.statements());
     let is_judged = |name: &str| judged().any(|statement| statement.name == name);
     let wanted: Vec<_> = wanted.iter().copied().filter(|name| is_judged(name)).collect();
     let ways: Vec<_> = ways.iter().filter(|way| is_judged(way.property)).cloned().collect();

@@ -39,35 +39,35 @@ impl Saved {
         resources: &Resources,
         is_told: impl Fn(&Statement) -> bool,
     ) -> Option<String> {
-        let mut world = case.cluster.shrunk(&trace.path)?;
+        let mut scenario = case.cluster.shrunk(&trace.path)?;
         loop {
             let time = &|_: &AnyScenario| Allowance::Own(TIME);
             let schedule = Schedule { resources: resources.clone(), time, ends_early: false };
-            let shrunk = case.with_cluster(world.clone());
+            let shrunk = case.with_cluster(scenario.clone());
             let judgement = schedule::run(&[&shrunk], schedule, &(), &mut ()).pop()?;
             let violated =
                 judgement.judged.iter().find(|judged| judged.statement.name == property)?;
             let nearest = violated.trace.as_ref()?;
             // The nearest violation may need less than the one that was found first.
-            let smaller = world.shrunk(&nearest.path)?;
-            if needs(&smaller) == needs(&world) {
+            let smaller = scenario.shrunk(&nearest.path)?;
+            if needs(&smaller) == needs(&scenario) {
                 let judged = judgement.judged.iter().filter(|judged| is_told(&judged.statement));
-                return Some(self.scenario(&world.environment, world.clients, judged));
+                return Some(self.scenario(&scenario.environment, scenario.clients, judged));
             }
-            world = smaller;
+            scenario = smaller;
         }
     }
 
-    /// The scenario of `world` as it is, with the claims of a correct protocol.
-    pub(super) fn whole(&self, world: &Attempt, is_told: impl Fn(&Statement) -> bool) -> String {
-        let told = world.statements().filter(|statement| is_told(statement));
+    /// The scenario of `scenario` as it is, with the claims of a correct protocol.
+    pub(super) fn whole(&self, scenario: &Attempt, is_told: impl Fn(&Statement) -> bool) -> String {
+        let told = scenario.statements().filter(|statement| is_told(statement));
         let judged = told.map(|statement| {
             let is_witness = statement.kind == Kind::Witness;
             let verdict = if is_witness { Verdict::Reached } else { Verdict::Holds };
             let finding = Finding::Decided(verdict);
             Judged { statement: *statement, claimed: None, finding, trace: None }
         });
-        self.scenario(&world.environment, world.clients, judged.collect::<Vec<_>>().iter())
+        self.scenario(&scenario.environment, scenario.clients, judged.collect::<Vec<_>>().iter())
     }
 
     /// The scenario with its findings as claims.
@@ -81,25 +81,26 @@ impl Saved {
         let with: String =
             settings.iter().map(|one| format!(" --{} {}", one.flag, one.value)).collect();
         let question = format!("What does {family} replication keep with{with}?");
-        let world = [
+        let scenario = [
             self.configuration.source(),
             source::environment(environment),
             source::clients(clients),
         ];
-        source::row(&self.name, &question, world, &judged.filter_map(claim).collect::<Vec<_>>())
+        source::row(&self.name, &question, scenario, &judged.filter_map(claim).collect::<Vec<_>>())
     }
 }
 
-/// Shrinks the violation in a generated scenario, and returns it as Rust source. `None` if `world`
-/// is not generated.
+/// Shrinks the violation in a generated scenario, and returns it as Rust source. `None` if
+/// `scenario` is not generated.
 pub(super) fn of_generated(
     families: &[Family],
-    world: &AnyScenario,
+    scenario: &AnyScenario,
     judged: &Judged,
     resources: &Resources,
 ) -> Option<String> {
-    let (_, features) = world.name.split_once(SEPARATOR).filter(|_| world.section == SECTION)?;
-    named(&features.replace(['+', '=', '/'], "-"), families, (world, judged), resources)
+    let (_, features) =
+        scenario.name.split_once(SEPARATOR).filter(|_| scenario.section == SECTION)?;
+    named(&features.replace(['+', '=', '/'], "-"), families, (scenario, judged), resources)
 }
 
 /// The violation `judged` of any scenario as a new one called `name`, with only the requests and
@@ -107,24 +108,25 @@ pub(super) fn of_generated(
 pub(super) fn named(
     name: &str,
     families: &[Family],
-    (world, judged): (&AnyScenario, &Judged),
+    (scenario, judged): (&AnyScenario, &Judged),
     resources: &Resources,
 ) -> Option<String> {
     let trace = judged.trace.as_ref()?;
-    let settings = world.settings().iter().map(|setting| (setting.flag, setting.value.as_str()));
-    let configuration = catalog::family(families, world.family).ok()?.configured(settings).ok()?;
+    let settings = scenario.settings().iter().map(|setting| (setting.flag, setting.value.as_str()));
+    let configuration =
+        catalog::family(families, scenario.family).ok()?.configured(settings).ok()?;
     let saved = Saved::new(name, &configuration);
     let is_it = |statement: &Statement| *statement == judged.statement;
     // A property of quiescent states may need the whole fault budget.
-    let smallest = saved.smallest(world, (judged.statement.name, trace), resources, is_it);
+    let smallest = saved.smallest(scenario, (judged.statement.name, trace), resources, is_it);
     smallest.or_else(|| {
-        Some(saved.scenario(&world.environment, world.clients, std::iter::once(judged)))
+        Some(saved.scenario(&scenario.environment, scenario.clients, std::iter::once(judged)))
     })
 }
 
 /// The faults and requests of a scenario.
-fn needs(world: &AnyCluster) -> (FaultBudget, &'static [Client]) {
-    (world.environment.faults, world.clients)
+fn needs(scenario: &AnyCluster) -> (FaultBudget, &'static [Client]) {
+    (scenario.environment.faults, scenario.clients)
 }
 
 /// The claim for a decided property: the expression for it, and the verdict.

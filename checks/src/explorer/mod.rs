@@ -201,7 +201,7 @@ impl Server {
         &'a self,
         spelt: &'a str,
     ) -> Result<Option<(&'a str, Arc<OpenScenario>)>, Unanswered> {
-        let first = self.first.as_ref().map(|(own, world)| (own.as_str(), Arc::clone(world)));
+        let first = self.first.as_ref().map(|(own, scenario)| (own.as_str(), Arc::clone(scenario)));
         let (is_first, query) =
             (first.as_ref().is_some_and(|it| it.0 == spelt), Query::read(spelt));
         if !spelt.is_empty() && query.name("scenario").is_none() {

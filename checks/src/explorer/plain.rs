@@ -14,19 +14,19 @@ use crate::report::html::trace::spelt;
 use crate::verdict::{Judged, Kind, Statement};
 
 /// The steps after `path`, each with the properties of the state that it leads to.
-pub(super) fn states(world: &OpenScenario, path: &[usize]) -> Result<Value, String> {
+pub(super) fn states(scenario: &OpenScenario, path: &[usize]) -> Result<Value, String> {
     // The Explorer would panic on some paths that do not exist.
     let choices = if path.is_empty() {
         Arc::default()
     } else {
-        world.paths.choices(path).ok_or_else(|| no_path(path))?
+        scenario.paths.choices(path).ok_or_else(|| no_path(path))?
     };
-    let steps = world.forward(&format!("/.states/{}", spelt(path)))?;
+    let steps = scenario.forward(&format!("/.states/{}", spelt(path)))?;
     let mut steps: Vec<Value> = serde_json::from_str(&steps).map_err(|error| error.to_string())?;
     for (index, step) in steps.iter_mut().enumerate() {
         let after = [path, &[index]].concat();
         let has_effect = step.get("state").is_some();
-        step["properties"] = if has_effect { in_state(world, &after) } else { json!([]) };
+        step["properties"] = if has_effect { in_state(scenario, &after) } else { json!([]) };
         if let Some(choice) = choices.get(index) {
             step["headline"] = choice.headline.as_str().into();
             step["details"] = choice.details.clone().into();
@@ -36,12 +36,12 @@ pub(super) fn states(world: &OpenScenario, path: &[usize]) -> Result<Value, Stri
     Ok(steps.into())
 }
 
-fn in_state(world: &OpenScenario, path: &[usize]) -> Value {
-    let Some(frame) = world.paths.frame(path) else { return json!([]) };
-    let judged = world.exhibit.case.statements().zip(&frame.truths);
+fn in_state(scenario: &OpenScenario, path: &[usize]) -> Value {
+    let Some(frame) = scenario.paths.frame(path) else { return json!([]) };
+    let judged = scenario.exhibit.case.statements().zip(&frame.truths);
     let told = judged.filter_map(|(statement, is_true)| {
         let ahead =
-            known(&world.exhibit.findings, statement).filter(|known| known.starts_with(path));
+            known(&scenario.exhibit.findings, statement).filter(|known| known.starts_with(path));
         let discovery = match statement.kind {
             // Liveness cannot be decided from a single state.
             Kind::Liveness => Some(ahead?),
@@ -55,8 +55,8 @@ fn in_state(world: &OpenScenario, path: &[usize]) -> Value {
 
 /// The verdicts about all states. A property without a discovery counts as kept only after a search
 /// that was exhausted.
-pub(super) fn status(world: &Arc<OpenScenario>) -> Value {
-    let (exhibit, complete) = (&world.exhibit, world.complete());
+pub(super) fn status(scenario: &Arc<OpenScenario>) -> Value {
+    let (exhibit, complete) = (&scenario.exhibit, scenario.complete());
     let complete = complete.as_deref();
     let properties = exhibit.case.statements().map(|statement| {
         let by_all = || known(&complete?.judged, statement);

@@ -45,7 +45,9 @@ pub fn quick_scenarios(family: &Family) -> Vec<String> {
     let quick = family.entries().chain(&single_replica).filter(|entry| entry.tier == Tier::Quick);
     let mut names = Vec::from_iter(quick.map(|entry| entry.name.to_owned()));
     if let Some(generated) = family.generated() {
-        names.extend(generated.plan(Tier::Quick).worlds().map(|world| world.name.to_owned()));
+        names.extend(
+            generated.plan(Tier::Quick).scenarios().map(|scenario| scenario.name.to_owned()),
+        );
     }
     names
 }

@@ -10,7 +10,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-use crate::ask::World;
+use crate::ask::FaultModel;
 use holdfast_text::{capitalised, kebab_case};
 
 /// The field with the number of replicas.
@@ -55,7 +55,7 @@ pub(super) fn policy(field: &str) -> String {
 /// The flag for a field. It gets the prefix `own-` if a built-in flag has the same name.
 pub(super) fn flag(field: &str) -> String {
     let name = policy(field);
-    let is_taken = LIMITS.contains(&name.as_str()) || World::table().find(&name).is_some();
+    let is_taken = LIMITS.contains(&name.as_str()) || FaultModel::table().find(&name).is_some();
     if is_taken { format!("own-{name}") } else { name }
 }
 

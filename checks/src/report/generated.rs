@@ -31,7 +31,7 @@ pub(crate) fn write(
              {} {} {} of features (settings, faults, requests and operations). Not covered are {} combinations whose features never \
              took effect together, and {} that have too many states.",
             sum(|of| of.kept),
-            sum(|of| of.worlds),
+            sum(|of| of.scenarios),
             if partition.is_some() { "All partitions together cover up to" } else { "They cover" },
             sum(|of| of.coverage.covered),
             tier[0].combinations(),
@@ -56,7 +56,7 @@ pub(crate) fn write(
 }
 
 fn row(of: &GeneratedResult) -> Vec<String> {
-    let counts = [of.worlds, of.kept, of.coverage.covered, of.states].map(thousands);
+    let counts = [of.scenarios, of.kept, of.coverage.covered, of.states].map(thousands);
     [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
 }
 

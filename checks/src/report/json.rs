@@ -213,12 +213,12 @@ pub(crate) fn told(trace: Option<&Trace>) -> Value {
 }
 
 fn survey(survey: &GeneratedResult) -> Value {
-    let GeneratedResult { family, coverage, worlds, kept, states, time, .. } = survey;
+    let GeneratedResult { family, coverage, scenarios, kept, states, time, .. } = survey;
     json!({
         "family": family,
         "combinations": survey.combinations(),
         "status": word(survey.status()),
-        "worlds": worlds,
+        "worlds": scenarios,
         "as_promised": kept,
         "dropped": survey.dropped,
         "claims": survey.claims,
@@ -235,12 +235,12 @@ fn survey(survey: &GeneratedResult) -> Value {
 }
 
 fn single_replica_check(isolated: &SingleReplicaResult) -> Value {
-    let SingleReplicaResult { family, worlds, passed, states, time, whole, .. } = isolated;
+    let SingleReplicaResult { family, scenarios, passed, states, time, whole, .. } = isolated;
     let run = whole.as_ref().and_then(|it| it.found.as_ref());
     json!({
         "family": family,
         "status": word(isolated.status()),
-        "worlds": worlds,
+        "worlds": scenarios,
         "right": passed.len(),
         "random_steps": isolated.random_steps,
         "states": states,

@@ -45,8 +45,8 @@ pub(crate) fn write_whole_runs(
 
 /// The result of the stage in one sentence.
 pub(super) fn line(isolated: &[SingleReplicaResult]) -> String {
-    let (right, all) = (sum(isolated, |it| it.passed.len()), sum(isolated, |it| it.worlds));
-    let end = if isolated.iter().any(|it| it.explored < it.worlds) {
+    let (right, all) = (sum(isolated, |it| it.passed.len()), sum(isolated, |it| it.scenarios));
+    let end = if isolated.iter().any(|it| it.explored < it.scenarios) {
         ", and it stopped early"
     } else {
         ""
@@ -64,7 +64,7 @@ pub(crate) fn write(
         return Ok(());
     }
     let row = |of: &SingleReplicaResult| {
-        let counts = [of.worlds, of.passed.len(), of.states].map(thousands);
+        let counts = [of.scenarios, of.passed.len(), of.states].map(thousands);
         [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
     };
     let heads = ["single replica", "cases", "passed", "states", "time"];

@@ -119,7 +119,7 @@ fn theorems(findings: &Findings<'_>) -> String {
 }
 
 fn generated(Findings { generated, .. }: &Findings<'_>) -> String {
-    let (kept, all) = (sum(generated, |it| it.kept), sum(generated, |it| it.worlds));
+    let (kept, all) = (sum(generated, |it| it.kept), sum(generated, |it| it.scenarios));
     let left = sum(generated, |it| it.coverage.idle.len() + it.coverage.too_large.len());
     let mut said = format!(
         "Generated scenarios: {kept} of {all} passed; {left} combinations are not covered."

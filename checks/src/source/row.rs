@@ -7,15 +7,20 @@ use super::{Source, WIDTH};
 /// The indentation of the parts of a row.
 const INDENT: usize = 8;
 
-/// Formats the row of the scenario `name`. `world` has its configuration, environment and clients,
-/// and `claims` has the expression for each property with its verdict.
+/// Formats the row of the scenario `name`. `scenario` has its configuration, environment and
+/// clients, and `claims` has the expression for each property with its verdict.
 #[must_use]
-pub fn row(name: &str, question: &str, world: [Source; 3], claims: &[(String, Verdict)]) -> String {
+pub fn row(
+    name: &str,
+    question: &str,
+    scenario: [Source; 3],
+    claims: &[(String, Verdict)],
+) -> String {
     let margin = " ".repeat(INDENT);
     let mut text = format!("    {name:?}\n{margin}{question:?}\n{margin}");
-    let world = Source::Parts(String::new(), world.into(), ";");
-    let short = world.short();
-    text += &match world {
+    let scenario = Source::Parts(String::new(), scenario.into(), ";");
+    let short = scenario.short();
+    text += &match scenario {
         Source::Parts(_, parts, _) if INDENT + short.len() > WIDTH => {
             let parts: Vec<_> = parts.iter().map(|part| part.lines(INDENT, 1)).collect();
             parts.join(&format!(",\n{margin}")) + ";"

@@ -137,7 +137,7 @@ pub(crate) fn networks() -> impl Strategy<Value = NetworkKind> {
     prop_oneof![Just(NetworkKind::Datagram), Just(NetworkKind::AtMostOnce), Just(NetworkKind::Fifo)]
 }
 
-fn worlds() -> impl Strategy<Value = Environment> {
+fn environments() -> impl Strategy<Value = Environment> {
     let crash_points =
         prop_oneof![Just(CrashPoints::BetweenSteps), Just(CrashPoints::BetweenEffects)];
     let links = || prop_oneof![Just(Links::NONE), Just(Links::of(&[(0, 1)]))];
@@ -170,7 +170,7 @@ fn worlds() -> impl Strategy<Value = Environment> {
 
 pub(crate) fn clusters() -> impl Strategy<Value = Cluster<Table>> {
     let scripts = prop::sample::select([&SCRIPTS[..], &ASYMMETRIC_SCRIPTS].concat());
-    (tables(), worlds(), scripts, 0..2 * REFINEMENTS.len()).prop_map(
+    (tables(), environments(), scripts, 0..2 * REFINEMENTS.len()).prop_map(
         |(protocol, environment, clients, refinement)| {
             let mut properties = properties();
             properties.extend(REFINEMENTS.get(refinement).copied());

@@ -215,7 +215,7 @@ fn a_property_that_names_a_replica_is_detected() {
 }
 
 /// Environments that name no replica.
-fn worlds() -> impl Strategy<Value = Environment> {
+fn environments() -> impl Strategy<Value = Environment> {
     let replicas = prop_oneof![
         Just(ReplicaSet::of(&[1, 2])),
         Just(ReplicaSet::of(&[0, 1])),
@@ -237,10 +237,12 @@ fn worlds() -> impl Strategy<Value = Environment> {
 }
 
 fn clusters(nameless: bool) -> impl Strategy<Value = Cluster<Table>> {
-    (tables(), worlds(), 0..random::SCRIPTS.len()).prop_map(move |(table, environment, script)| {
-        let (table, clients) = (Table { nameless, ..table }, random::SCRIPTS[script]);
-        cluster_of(table, environment, clients, symmetric_properties())
-    })
+    (tables(), environments(), 0..random::SCRIPTS.len()).prop_map(
+        move |(table, environment, script)| {
+            let (table, clients) = (Table { nameless, ..table }, random::SCRIPTS[script]);
+            cluster_of(table, environment, clients, symmetric_properties())
+        },
+    )
 }
 
 proptest! {

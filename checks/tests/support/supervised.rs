@@ -73,11 +73,11 @@ pub(crate) fn assert_as_claimed<P: Narrate>(scenario: &Scenario<P>) {
 /// `name`, with one thread and with two.
 pub(crate) fn assert_agrees_with_stateright(name: &str) {
     let families = families();
-    let world = find(&families, name).expect("it is a world");
-    let reference = searched(&world.cluster, SearchOptions::by(Engine::Stateright));
+    let scenario = find(&families, name).expect("it is a world");
+    let reference = searched(&scenario.cluster, SearchOptions::by(Engine::Stateright));
     assert!(reference.states > 10, "{name}: {}", reference.states);
     for threads in [1, 2] {
-        let found = counting(&world.cluster, threads);
+        let found = counting(&scenario.cluster, threads);
         assert!(matches!(found.end, End::Exhausted), "{name}: {:?}", found.end);
         assert_eq!((found.states, &found.traces), (reference.states, &reference.traces), "{name}");
     }

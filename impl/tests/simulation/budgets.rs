@@ -42,26 +42,27 @@ pub(crate) struct Meter {
 }
 
 impl Meter {
-    pub(crate) fn start<P: Subject>(world: &Simulation<P>) -> Self {
-        let carried = world.sites.iter().map(|site| site.link.carried).collect();
-        Self { since: world.now, carried }
+    pub(crate) fn start<P: Subject>(simulation: &Simulation<P>) -> Self {
+        let carried = simulation.sites.iter().map(|site| site.link.carried).collect();
+        Self { since: simulation.now, carried }
     }
 
     /// The bytes that `site` has received since the start, beyond those of an idle cluster.
-    fn beyond_idle<P: Subject>(&self, world: &Simulation<P>, site: usize) -> u64 {
-        let (peers, millis) = (world.sites.len() as u64 - 1, (world.now - self.since).as_millis());
+    fn beyond_idle<P: Subject>(&self, simulation: &Simulation<P>, site: usize) -> u64 {
+        let (peers, millis) =
+            (simulation.sites.len() as u64 - 1, (simulation.now - self.since).as_millis());
         let idle = IDLE * peers * millis as u64 / 1_000;
-        (world.sites[site].link.carried - self.carried[site]).saturating_sub(idle)
+        (simulation.sites[site].link.carried - self.carried[site]).saturating_sub(idle)
     }
 
     /// Checks that `site` has received at most a small multiple of the bytes that it has `lacked`.
     pub(crate) fn bytes_follow_work<P: Subject>(
         &self,
-        world: &Simulation<P>,
+        simulation: &Simulation<P>,
         site: usize,
         lacked: u64,
     ) -> Outcome {
-        let bytes = self.beyond_idle(world, site);
+        let bytes = self.beyond_idle(simulation, site);
         demand(bytes <= WASTE * lacked, || {
             format!("wasted bytes: replica {site} lacked {lacked}, and received {bytes}")
         })
@@ -70,12 +71,15 @@ impl Meter {
 
 /// Lets the cluster come to rest, and demands that its `members` then get little more than
 /// heartbeats.
-pub(crate) fn idle_is_quiet<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) -> Outcome {
-    world.settle(IDLE_AFTER + world.plan.round_trip() * LAST_MESSAGE);
-    let meter = Meter::start(world);
-    world.settle(Duration::from_secs(1));
+pub(crate) fn idle_is_quiet<P: Subject>(
+    simulation: &mut Simulation<P>,
+    members: ReplicaSet,
+) -> Outcome {
+    simulation.settle(IDLE_AFTER + simulation.plan.round_trip() * LAST_MESSAGE);
+    let meter = Meter::start(simulation);
+    simulation.settle(Duration::from_secs(1));
     members.iter().try_for_each(|id| {
-        let bytes = meter.beyond_idle(world, usize::from(id.0));
+        let bytes = meter.beyond_idle(simulation, usize::from(id.0));
         demand(bytes == 0, || format!("not quiet: idle, {id} gets {bytes} bytes a second too many"))
     })
 }
@@ -88,8 +92,8 @@ pub(crate) fn catches_up(took: Duration, lacked: u64, link: Capacity) -> Outcome
     })
 }
 
-pub(crate) fn steps_are_short<P: Subject>(world: &Simulation<P>) -> Outcome {
-    world.sites.iter().try_for_each(|site| {
+pub(crate) fn steps_are_short<P: Subject>(simulation: &Simulation<P>) -> Outcome {
+    simulation.sites.iter().try_for_each(|site| {
         let (me, bytes) = (site.me, site.longest_step);
         demand(bytes <= STEP, || format!("long step: {me} handles {bytes} bytes at once"))
     })

@@ -63,7 +63,11 @@ impl Author {
     }
 
     /// Takes in the answer to the open request, and sends the next one.
-    fn go_on(&mut self, world: &Simulation<Convergent>, random: &mut Random) -> Result<(), String> {
+    fn go_on(
+        &mut self,
+        simulation: &Simulation<Convergent>,
+        random: &mut Random,
+    ) -> Result<(), String> {
         let mut repeated = None;
         if let Some(Asking { request, at, site, since, replies }) = &self.asking {
             if let Ok(Reply { outcome, context, .. }) = replies.try_recv() {
@@ -76,7 +80,7 @@ impl Author {
                     .answered(&request.operation, *at, outcome, &context)
                     .map_err(failed)?;
                 self.site = *site;
-            } else if world.now < *since + ASKED_AGAIN_AFTER {
+            } else if simulation.now < *since + ASKED_AGAIN_AFTER {
                 return Ok(());
             } else if request.operation.is_update() {
                 repeated = Some((request.clone(), *at));
@@ -88,16 +92,17 @@ impl Author {
             (Request { terms, ..Request::new(RequestId(self.requests), operation) }, at)
         });
         let moves = matches!(request.operation, Operation::Read { .. }) && random.per_mille(200);
-        let site = if moves { random.below(world.sites.len() as u64) as usize } else { self.site };
+        let site =
+            if moves { random.below(simulation.sites.len() as u64) as usize } else { self.site };
         let (reply, replies) = channel();
         let answer = Box::new(move |it, _| _ = reply.send(it));
-        world.sites[site].submit(Submission {
+        simulation.sites[site].submit(Submission {
             client: self.id,
             request: request.clone(),
             answer,
             after: None,
         });
-        self.asking = Some(Asking { request, at, site, since: world.now, replies });
+        self.asking = Some(Asking { request, at, site, since: simulation.now, replies });
         Ok(())
     }
 }
@@ -120,25 +125,28 @@ impl Intentions {
 }
 
 fn run(plan: &Plan<Convergent>) -> Result<(), String> {
-    let (mut world, random) = (Simulation::new(plan), &mut Random::new(!plan.seed));
+    let (mut simulation, random) = (Simulation::new(plan), &mut Random::new(!plan.seed));
     let mut authors = [0, 1, 2].map(|site| {
         let (id, document) = (ClientId(site as u64), Document::new("story".into()));
         Author { id, document, site, requests: 0, asking: None }
     });
     let mut meant = Intentions::default();
-    while world.now < world.began + TROUBLE * 8 {
-        world.is_fault_free = world.now > world.began + TROUBLE;
+    while simulation.now < simulation.began + TROUBLE * 8 {
+        simulation.is_fault_free = simulation.now > simulation.began + TROUBLE;
         for author in &mut authors {
-            if !world.is_fault_free && random.per_mille(60) {
+            if !simulation.is_fault_free && random.per_mille(60) {
                 author.edit(&mut meant, random);
             }
-            author.go_on(&world, random)?;
+            author.go_on(&simulation, random)?;
         }
-        world.settle(STEP);
-        world.violation.take().map_or(Ok(()), Err)?;
+        simulation.settle(STEP);
+        simulation.violation.take().map_or(Ok(()), Err)?;
         let text = authors[0].document.text();
         let is_done = |it: &Author| it.document.pending().len() == 0 && it.document.text() == text;
-        if world.is_fault_free && authors.iter().all(is_done) && meant.are_kept_by(&text).is_ok() {
+        if simulation.is_fault_free
+            && authors.iter().all(is_done)
+            && meant.are_kept_by(&text).is_ok()
+        {
             return Ok(());
         }
     }

@@ -29,9 +29,9 @@ const CONVERGENCE: Duration = Duration::from_secs(15);
 
 /// The history of the clients.
 pub(crate) fn history<P: Subject>(plan: &Plan<P>) -> History {
-    let mut world = Simulation::new(plan);
-    world.run(TROUBLE + RECOVERY);
-    world.history.clone()
+    let mut simulation = Simulation::new(plan);
+    simulation.run(TROUBLE + RECOVERY);
+    simulation.history.clone()
 }
 
 /// Checks only whether the history satisfies the guarantees in `guaranteed`.
@@ -67,39 +67,41 @@ pub(crate) fn run<P: Subject>(plan: &Plan<P>, guaranteed: &[Guarantee]) -> Verdi
 
 fn run_unguarded<P: Subject>(plan: &Plan<P>, guaranteed: &[Guarantee]) -> Verdict {
     let fails = |reason: String| Verdict::Broken(reason);
-    let mut world = Simulation::new(plan);
+    let mut simulation = Simulation::new(plan);
     if plan.clients.is_empty() {
-        phases::run(&mut world);
-        return world.violation.take().map_or(Verdict::Kept, fails);
+        phases::run(&mut simulation);
+        return simulation.violation.take().map_or(Verdict::Kept, fails);
     }
-    let all_answered = world.run(TROUBLE + RECOVERY);
-    if let Some(reason) = world.violation.take() {
+    let all_answered = simulation.run(TROUBLE + RECOVERY);
+    if let Some(reason) = simulation.violation.take() {
         return fails(reason);
     }
-    if let Some(reason) = broken(plan, &world.history, guaranteed) {
+    if let Some(reason) = broken(plan, &simulation.history, guaranteed) {
         return fails(reason);
     }
-    if let Some(value) = refused_and_read(&world.history) {
+    if let Some(value) = refused_and_read(&simulation.history) {
         return fails(format!("the write of {:.20} was refused, and is read", value.to_string()));
     }
-    let down = world.sites.iter().filter(|site| site.has_refused).count();
+    let down = simulation.sites.iter().filter(|site| site.has_refused).count();
     if plan.policy.outlives(down) {
         if !all_answered {
             return fails("a client has had no answer, long after the last fault".to_owned());
         }
-        world.settle(TROUBLE + CONVERGENCE);
-        if let Some(reason) = differing(&world.sites, ReplicaSet::first(plan.policy.replicas())) {
-            world.violate(reason);
+        simulation.settle(TROUBLE + CONVERGENCE);
+        if let Some(reason) =
+            differing(&simulation.sites, ReplicaSet::first(plan.policy.replicas()))
+        {
+            simulation.violate(reason);
         }
-        if let Some(reason) = world.violation.take() {
+        if let Some(reason) = simulation.violation.take() {
             return fails(reason);
         }
-        let replicas: Vec<_> = world.sites.iter().filter_map(Site::replica).collect();
-        if let Some(reason) = P::forgotten(plan, &world.history, &replicas, down) {
+        let replicas: Vec<_> = simulation.sites.iter().filter_map(Site::replica).collect();
+        if let Some(reason) = P::forgotten(plan, &simulation.history, &replicas, down) {
             return fails(reason);
         }
     }
-    let traces = world.sites.iter().flat_map(|site| &site.traces);
+    let traces = simulation.sites.iter().flat_map(|site| &site.traces);
     let traces: Vec<_> =
         traces.map(|trace| trace.0.lock().expect("there is one thread").clone()).collect();
     let protocol = plan.policy.paced(&Timers::default());

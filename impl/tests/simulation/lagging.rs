@@ -16,8 +16,8 @@ const FAR: usize = 2;
 
 fn updates_take_effect<P: Subject>(policies: &[(&str, &str)]) {
     let plan = fault_free(0, deployed::<P>(3, policies), Duration::from_millis(50));
-    let mut world = Simulation::new(&plan);
-    world.settle(Duration::from_secs(3));
+    let mut simulation = Simulation::new(&plan);
+    simulation.settle(Duration::from_secs(3));
     let one = || Response::Integer(1);
     let cases: [(_, &[_], _); 6] = [
         ("set a 1", &["del a"], one()),
@@ -28,8 +28,8 @@ fn updates_take_effect<P: Subject>(policies: &[(&str, &str)]) {
         ("set f 1", &["eval return(redis.call('del',KEYS[1])) 1 f"], one()),
     ];
     for (write, commands, expected) in cases {
-        world.ask(0, &[words(write)]).expect("the leader runs");
-        let responses = world.ask(FAR, &Vec::from_iter(commands.iter().map(|it| words(it))));
+        simulation.ask(0, &[words(write)]).expect("the leader runs");
+        let responses = simulation.ask(FAR, &Vec::from_iter(commands.iter().map(|it| words(it))));
         assert_eq!(responses.expect("the replica runs").pop(), Some(expected), "{commands:?}");
     }
 }

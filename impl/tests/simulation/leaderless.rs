@@ -94,11 +94,11 @@ fn last_writer_wins_loses_concurrent_writes() {
     let policy = Leaderless { anti_entropy: AntiEntropy::Ranges, ..Leaderless::majority(3) };
     let forgetting = (0..20).filter(|seed| {
         let plan = Plan::random(*seed, policy);
-        let mut world = Simulation::new(&plan);
-        world.run(TROUBLE);
-        world.settle(TROUBLE * 4);
-        let replicas: Vec<_> = world.sites.iter().filter_map(Site::replica).collect();
-        terms::forgotten(&plan, &world.history, &replicas, 0).is_some()
+        let mut simulation = Simulation::new(&plan);
+        simulation.run(TROUBLE);
+        simulation.settle(TROUBLE * 4);
+        let replicas: Vec<_> = simulation.sites.iter().filter_map(Site::replica).collect();
+        terms::forgotten(&plan, &simulation.history, &replicas, 0).is_some()
     });
     assert_eq!(forgetting.take(4).count(), 4);
 }

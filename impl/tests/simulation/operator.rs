@@ -26,7 +26,7 @@ pub(crate) struct Desk {
 
 /// One run of `kv`.
 struct OperatedCluster<'a, P: Subject> {
-    world: &'a mut Simulation<P>,
+    simulation: &'a mut Simulation<P>,
     key: ClientKey,
     numbers: Option<Numbers>,
     /// The second operator's replica, until it has joined.
@@ -44,19 +44,19 @@ impl Desk {
     /// Runs a procedure for at most `patience`. Returns why it has failed, if it has.
     pub(crate) fn execute<P: Subject>(
         &mut self,
-        world: &mut Simulation<P>,
+        simulation: &mut Simulation<P>,
         procedure: Procedure,
         patience: Duration,
     ) -> Option<String> {
-        let live = |members: ReplicaSet, world: &Simulation<P>| {
-            members.iter().filter(|id| !world.sites[usize::from(id.0)].is_gone).count()
+        let live = |members: ReplicaSet, simulation: &Simulation<P>| {
+            members.iter().filter(|id| !simulation.sites[usize::from(id.0)].is_gone).count()
         };
         if self.pending.is_none() {
             self.found = self.members;
         }
-        let (found, deadline) = (live(self.found, world), instant(world.now + patience));
-        let checked = procedure.check(&cluster(&world.plan));
-        let mut run = OperatedCluster::new(world, self.joins_meanwhile);
+        let (found, deadline) = (live(self.found, simulation), instant(simulation.now + patience));
+        let checked = procedure.check(&cluster(&simulation.plan));
+        let mut run = OperatedCluster::new(simulation, self.joins_meanwhile);
         let mut note = |step: &Operation| {
             if let Operation::AddReplica(new) = *step {
                 self.members = self.members.with(new);
@@ -68,11 +68,12 @@ impl Desk {
         if let Some(joined) = self.joins_meanwhile.take_if(|_| run.joins_meanwhile.is_none()) {
             self.members = self.members.with(joined);
         }
-        if matches!(procedure, Procedure::Replace { .. }) && live(self.members, world) < found {
-            world.violate(format!(
+        if matches!(procedure, Procedure::Replace { .. }) && live(self.members, simulation) < found
+        {
+            simulation.violate(format!(
                 "fewer members: `{}` leaves {} of {found} live ones",
                 told(procedure),
-                live(self.members, world)
+                live(self.members, simulation)
             ));
         }
         self.pending = done.is_err().then_some(procedure);
@@ -103,8 +104,8 @@ impl Desk {
 }
 
 impl<'a, P: Subject> OperatedCluster<'a, P> {
-    fn new(world: &'a mut Simulation<P>, joins_meanwhile: Option<ReplicaId>) -> Self {
-        Self { world, key: ClientKey::derive(NAME, None), numbers: None, joins_meanwhile }
+    fn new(simulation: &'a mut Simulation<P>, joins_meanwhile: Option<ReplicaId>) -> Self {
+        Self { simulation, key: ClientKey::derive(NAME, None), numbers: None, joins_meanwhile }
     }
 
     /// Sends a datagram, and waits for the answer that `wanted` takes.
@@ -115,14 +116,14 @@ impl<'a, P: Subject> OperatedCluster<'a, P> {
         patience: Duration,
         wanted: impl Fn(Body) -> Option<T>,
     ) -> Option<T> {
-        self.world.send(Sent {
+        self.simulation.send(Sent {
             from: Address::Operator,
             to: Address::Gateway(whom),
             bytes: self.key.seal(body),
         });
         let mut found = None;
-        self.world.run_until(patience, |world| {
-            found = world
+        self.simulation.run_until(patience, |simulation| {
+            found = simulation
                 .for_operator
                 .drain(..)
                 .filter_map(|bytes| self.key.open(&bytes).ok())
@@ -135,7 +136,7 @@ impl<'a, P: Subject> OperatedCluster<'a, P> {
 
 impl<P: Subject> Operator for OperatedCluster<'_, P> {
     fn replicas(&self) -> u8 {
-        self.world.plan.policy.replicas()
+        self.simulation.plan.policy.replicas()
     }
 
     fn ask(
@@ -145,7 +146,7 @@ impl<P: Subject> Operator for OperatedCluster<'_, P> {
         patience: Duration,
     ) -> Option<Reply> {
         if self.numbers.is_none() {
-            let nonce = self.world.random.next();
+            let nonce = self.simulation.random.next();
             self.numbers =
                 self.exchange(whom, &Body::Open { nonce }, patience, |body| match body {
                     Body::Opened { nonce: answered, numbers, .. } if answered == nonce => {
@@ -173,16 +174,17 @@ impl<P: Subject> Operator for OperatedCluster<'_, P> {
     }
 
     fn now(&self) -> Instant {
-        instant(self.world.now)
+        instant(self.simulation.now)
     }
 
     fn pause(&mut self, duration: Duration) {
-        let attempt = ATTEMPT + self.world.plan.round_trip() * 3;
-        let (until, deadline) = (self.world.now + duration, instant(self.world.now + attempt));
+        let attempt = ATTEMPT + self.simulation.plan.round_trip() * 3;
+        let (until, deadline) =
+            (self.simulation.now + duration, instant(self.simulation.now + attempt));
         self.joins_meanwhile.take_if(|new| {
-            let second = &mut OperatedCluster::new(self.world, None);
+            let second = &mut OperatedCluster::new(self.simulation, None);
             Procedure::Join(*new).execute(second, deadline, &mut |_| ()).is_ok()
         });
-        self.world.settle(until - self.world.now);
+        self.simulation.settle(until - self.simulation.now);
     }
 }

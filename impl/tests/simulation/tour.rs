@@ -22,8 +22,8 @@ use super::subject::{Subject, deployed};
 /// with them.
 fn tour<P: Subject>() -> Option<String> {
     forget();
-    let mut world = Simulation::new(&fault_free(0, deployed::<P>(3, &[]), Duration::ZERO));
-    world.settle(Duration::from_secs(3));
+    let mut simulation = Simulation::new(&fault_free(0, deployed::<P>(3, &[]), Duration::ZERO));
+    simulation.settle(Duration::from_secs(3));
     let (random, long) = (&mut Random::new(1), "~".repeat(300));
     for (site, setup, key, value) in
         [(0, "ping", "", ""), (1, "select 1", "k", "1"), (2, "quorum 2 2", &*long, &*long)]
@@ -32,7 +32,7 @@ fn tour<P: Subject>() -> Option<String> {
         keys.names.fill(key.to_owned());
         for command in COMMANDS.iter().filter(|it| it.name != "quit") {
             let requests = (0..3).flat_map(|_| request(command, &keys, (value, "none"), random));
-            world.ask(
+            simulation.ask(
                 site,
                 &Vec::from_iter(
                     [words(setup), vec!["del".to_owned(), key.into()]].into_iter().chain(requests),
@@ -40,7 +40,7 @@ fn tour<P: Subject>() -> Option<String> {
             );
         }
     }
-    world.violation.take().or_else(|| unlisted(&deployed::<P>(3, &[])))
+    simulation.violation.take().or_else(|| unlisted(&deployed::<P>(3, &[])))
 }
 
 #[test]

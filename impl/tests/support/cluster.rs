@@ -70,8 +70,8 @@ impl Cluster {
             members.push(Member::new(policy, id, submitter.clone(), submitted));
             submitters.push(submitter);
         }
-        let mut world = Replicas { policy, members, messages: VecDeque::new() };
-        let thread = std::thread::spawn(move || world.run(&taken, &woken));
+        let mut simulation = Replicas { policy, members, messages: VecDeque::new() };
+        let thread = std::thread::spawn(move || simulation.run(&taken, &woken));
         Self { submitters, addresses, sockets, policy, orders, wake, thread: Some(thread) }
     }
 

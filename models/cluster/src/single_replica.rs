@@ -21,7 +21,7 @@ use crate::{
 use holdfast_contract::protocol::{Input, Protocol};
 use holdfast_contract::vocabulary::{ClientId, Operation, ReplicaId};
 
-/// A world in which one replica is explored alone.
+/// A scenario in which one replica is explored alone.
 #[non_exhaustive]
 pub struct Alone<P: Protocol> {
     /// Its name among those of its protocol, without spaces.
@@ -46,7 +46,7 @@ pub struct Alone<P: Protocol> {
 }
 
 impl<P: Protocol> Alone<P> {
-    /// A quick world in which timers fire and the power fails, each any number of times.
+    /// A quick scenario in which timers fire and the power fails, each any number of times.
     pub fn new(
         name: impl Into<String>,
         past: impl Into<String>,
@@ -69,7 +69,7 @@ impl<P: Protocol> Alone<P> {
         }
     }
 
-    /// The same world with a further client for each of `operations`. The replica takes up the
+    /// The same scenario with a further client for each of `operations`. The replica takes up the
     /// requests of at most `most` of these clients, so a limit of 2 explores every pair.
     /// `has_taken_up` says whether a client's request has left a trace in the replica.
     #[must_use]
@@ -85,19 +85,19 @@ impl<P: Protocol> Alone<P> {
         }
     }
 
-    /// The same world, for random runs instead of an exhaustive search.
+    /// The same scenario, for random runs instead of an exhaustive search.
     #[must_use]
     pub fn at_random(self) -> Self {
         Self { is_random: true, ..self }
     }
 
-    /// The same world with other faults.
+    /// The same scenario with other faults.
     #[must_use]
     pub fn with_faults(self, change: impl FnOnce(Environment) -> Environment) -> Self {
         Self { environment: change(self.environment), ..self }
     }
 
-    /// The same world in which the power stays on, and the replica suspects no other.
+    /// The same scenario in which the power stays on, and the replica suspects no other.
     #[must_use]
     pub fn undisturbed(self) -> Self {
         self.with_faults(|it| it.with_suspicions(0).with_unclean_crashes(0))

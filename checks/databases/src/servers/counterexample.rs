@@ -92,11 +92,11 @@ pub(super) fn find(
     let (mut reason, mut is_open) = (None, false);
     for name in wanted {
         let until = Instant::now() + time;
-        let mut left = configuration.small_worlds()?;
-        left.extend(configuration.own_worlds(&[name])?);
+        let mut left = configuration.small_scenarios()?;
+        left.extend(configuration.own_scenarios(&[name])?);
         left.extend(configuration.tried(&ways(family, &[name]))?);
         // A decision ends with its first violations. If servers can repeat none of them, the other
-        // worlds are asked.
+        // scenarios are asked.
         loop {
             let mut decision = Decision::of(left.clone(), &[name]);
             decision.run(until.saturating_duration_since(Instant::now()), search.resources);
@@ -105,13 +105,13 @@ pub(super) fn find(
                 is_open |= decision.is_open(name);
                 break;
             }
-            for (world, judged) in broken {
-                match repeated(world, judged, translation.family, is_replaced) {
+            for (scenario, judged) in broken {
+                match repeated(scenario, judged, translation.family, is_replaced) {
                     Some(Ok(found)) => return Ok(Some(found)),
                     Some(Err(cause)) => reason = reason.or(Some(cause)),
                     None => {}
                 }
-                left.retain(|other| other.workload() != world.workload());
+                left.retain(|other| other.workload() != scenario.workload());
             }
         }
     }
@@ -132,7 +132,7 @@ pub(super) fn find(
 /// The violations of `property` that were found, the shortest first.
 fn violations<'a>(decision: &'a Decision, property: &str) -> Vec<(&'a Attempt, &'a Judged)> {
     let judged =
-        decision.found().flat_map(|(world, of)| of.judged.iter().map(move |it| (world, it)));
+        decision.found().flat_map(|(scenario, of)| of.judged.iter().map(move |it| (scenario, it)));
     let mut broken: Vec<_> = judged
         .filter(|(_, judged)| judged.statement.name == property)
         .filter(|(_, judged)| matches!(judged.finding, Finding::Decided(Verdict::Violated { .. })))
@@ -144,7 +144,7 @@ fn violations<'a>(decision: &'a Decision, property: &str) -> Vec<(&'a Attempt, &
 /// Converts a violation into steps on real servers, or explains why that is impossible.
 /// `is_replaced` says whether the servers replace an isolated leader.
 fn repeated(
-    world: &Attempt,
+    scenario: &Attempt,
     judged: &Judged,
     family: &str,
     is_replaced: bool,
@@ -154,7 +154,7 @@ fn repeated(
         matches!(one.0, Address::Replica(_)) && one.1.starts_with("Replica")
     };
     let replicas = trace.story.participants.iter().filter(is_replica).count();
-    Some(deeds(&world.cluster.acts(&trace.path)?).map(|(mut deeds, leader)| {
+    Some(deeds(&scenario.cluster.acts(&trace.path)?).map(|(mut deeds, leader)| {
         if ![SINGLE_LEADER, MULTI_LEADER].contains(&family) {
             // Before they acknowledge, equals send messages that are theirs alone.
             deeds.retain(|deed| !matches!(deed, ServerAction::Replicate { .. }));

@@ -13,19 +13,19 @@ use holdfast_cluster::script::{add, client};
 use holdfast_cluster::{Client, Environment, NetworkKind, Workload};
 use holdfast_prove::theorem::Theorem;
 
-use super::{Data, Question, World};
+use super::{Data, FaultModel, Question};
 use crate::explore::{AnyCluster, cores};
 use crate::proved::{Proved, those};
 
 /// The properties of a question that are proved: guarantees first.
-pub(crate) fn cited(world: &World, question: &Question) -> Vec<Proved> {
+pub(crate) fn cited(fault_model: &FaultModel, question: &Question) -> Vec<Proved> {
     const COUNTS: &[Client] = &[client(&[add("n", 1, 0)])];
     let definition = question.definition;
-    let Ok(said) = world.environment(question.replicas, question.spared) else {
+    let Ok(said) = fault_model.environment(question.replicas, question.spared) else {
         // A limit names a replica that does not exist: exploring reports that.
         return Vec::new();
     };
-    let clients = match world.data {
+    let clients = match fault_model.data {
         Data::Register => &[],
         Data::Counter => COUNTS,
         Data::Set | Data::Text => return Vec::new(),
@@ -42,8 +42,9 @@ pub(crate) fn cited(world: &World, question: &Question) -> Vec<Proved> {
     let names =
         definition.properties.iter().chain(&definition.invariants).map(|property| property.name);
     let names = guarantees.map(|guarantee| guarantee.name()).chain(names);
-    let under =
-        |said| those(question.configured(), names.clone(), &environments(world, said), clients);
+    let under = |said| {
+        those(question.configured(), names.clone(), &environments(fault_model, said), clients)
+    };
     // If a lost replica can take a write with it, reads are correct only because none is answered
     // any more.
     let proved = under(said);
@@ -62,8 +63,8 @@ fn is_proved(theorem: &Theorem) -> bool {
 
 /// The environments that a theorem must cover: the one from the flags, and one with a crash unless
 /// a flag rules crashes out.
-fn environments(world: &World, said: Environment) -> [Environment; 2] {
-    let crashes = if world.is_given("crashes") { said.faults.crashes } else { 1 };
-    let on = |usual| Environment { network: world.network.unwrap_or(usual), ..said };
+fn environments(fault_model: &FaultModel, said: Environment) -> [Environment; 2] {
+    let crashes = if fault_model.is_given("crashes") { said.faults.crashes } else { 1 };
+    let on = |usual| Environment { network: fault_model.network.unwrap_or(usual), ..said };
     [on(NetworkKind::Datagram), on(NetworkKind::AtMostOnce).with_crashes(crashes)]
 }

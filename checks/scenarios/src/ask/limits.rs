@@ -7,13 +7,13 @@ use holdfast_cluster::{
 use holdfast_contract::settings::limits::Faults;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-use super::world::{USUAL_SKEW, World};
+use super::fault_model::{FaultModel, USUAL_SKEW};
 use super::{Data, Question};
 use crate::error::Failure;
 
 /// The limits that the user has set.
 pub(crate) struct Limits<'a> {
-    pub(crate) world: &'a World,
+    pub(crate) fault_model: &'a FaultModel,
     /// The environment that the flags describe.
     pub(crate) said: Environment,
     /// The maximum number of power failures, unless a flag sets it.
@@ -23,19 +23,19 @@ pub(crate) struct Limits<'a> {
 impl<'a> Limits<'a> {
     /// # Errors
     /// If a limit names a replica that does not exist.
-    pub(crate) fn of(world: &'a World, question: &Question) -> Result<Self, Failure> {
-        let said = world.environment(question.replicas, question.spared)?;
-        Ok(Self { world, said, power_failures: question.triggers.unclean_crashes })
+    pub(crate) fn of(fault_model: &'a FaultModel, question: &Question) -> Result<Self, Failure> {
+        let said = fault_model.environment(question.replicas, question.spared)?;
+        Ok(Self { fault_model, said, power_failures: question.triggers.unclean_crashes })
     }
 
     /// `environment`, reduced to the limits.
     pub(crate) fn within(&self, environment: Environment) -> Environment {
         let (said, faults) = (self.said, environment.faults);
-        let network = self.world.network.unwrap_or(environment.network);
+        let network = self.fault_model.network.unwrap_or(environment.network);
         let piles_up =
             faults.repeats == FaultBudget::UNLIMITED || network == NetworkKind::AtMostOnce;
         let unsaid = Environment { clock_skew: USUAL_SKEW, ..environment };
-        let chosen = |name: &str| if self.world.is_given(name) { &said } else { &unsaid };
+        let chosen = |name: &str| if self.fault_model.is_given(name) { &said } else { &unsaid };
         Environment {
             network,
             faults: self.faults(faults),
@@ -44,7 +44,7 @@ impl<'a> Limits<'a> {
             unnoticed: chosen("unnoticed").unnoticed,
             clock_skew: environment.clock_skew.min(chosen("clock-skew").clock_skew),
             jump_ticks: chosen("jump-ticks").jump_ticks,
-            suspecting: self.world.suspecting.unwrap_or(environment.suspecting),
+            suspecting: self.fault_model.suspecting.unwrap_or(environment.suspecting),
             spared: said.spared,
             down: chosen("down").down,
             cut: chosen("cut").cut,
@@ -54,7 +54,7 @@ impl<'a> Limits<'a> {
     }
 
     fn faults(&self, found: FaultBudget) -> FaultBudget {
-        let (said, is_given) = (self.said.faults, |name| self.world.is_given(name));
+        let (said, is_given) = (self.said.faults, |name| self.fault_model.is_given(name));
         let most = |name, count: fn(FaultBudget) -> u8, unsaid: u8| {
             count(found).min(if is_given(name) { count(said) } else { unsaid })
         };
@@ -83,8 +83,8 @@ impl<'a> Limits<'a> {
         let usual =
             self.faults(FaultBudget { crashes: 1, unclean_crashes: 1, ..FaultBudget::NONE });
         let faults = self.said.faults.or(usual);
-        let network = self.world.network.unwrap_or(NetworkKind::Fifo);
-        let clients = if self.world.data == Data::Register { CLIENTS } else { &[] };
+        let network = self.fault_model.network.unwrap_or(NetworkKind::Fifo);
+        let clients = if self.fault_model.data == Data::Register { CLIENTS } else { &[] };
         Conditions::of(Environment { faults, network, ..self.said }, clients).for_limits(members)
     }
 
@@ -106,11 +106,12 @@ impl<'a> Limits<'a> {
         let nobody_reads =
             || clients.iter().flat_map(Client::asks).all(|ask| ask.operation().is_update());
         let kind = clients.iter().flat_map(Client::asks).find_map(kind).unwrap_or(Data::Register);
-        let World { writers: most_writers, readers: most_readers, data, .. } = self.world;
-        (!self.world.is_given("writers") || writers <= usize::from(*most_writers))
-            && (!self.world.is_given("readers") || readers <= usize::from(*most_readers))
-            && (!self.world.is_given("readers") || *most_readers > 0 || nobody_reads())
-            && (!self.world.is_given("data") || kind == *data)
+        let FaultModel { writers: most_writers, readers: most_readers, data, .. } =
+            self.fault_model;
+        (!self.fault_model.is_given("writers") || writers <= usize::from(*most_writers))
+            && (!self.fault_model.is_given("readers") || readers <= usize::from(*most_readers))
+            && (!self.fault_model.is_given("readers") || *most_readers > 0 || nobody_reads())
+            && (!self.fault_model.is_given("data") || kind == *data)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Builds the scenarios for a question of `check ask`: which properties hold in a given
 //! configuration of a protocol? A question needs no handwritten scenario.
 //!
-//! `Question` holds the configuration and its properties, and [`World`] holds the limits on
+//! `Question` holds the configuration and its properties, and [`FaultModel`] holds the limits on
 //! clients and faults. Each [`Attempt`] is a small scenario that tries to violate some properties,
 //! and [`Answer`] combines their results.
 
@@ -17,7 +17,7 @@ mod tried;
 mod walked;
 mod within;
 mod workloads;
-mod world;
+mod fault_model;
 
 use std::collections::BTreeMap;
 use std::ops::Deref;
@@ -35,6 +35,7 @@ use crate::scenario::AnyScenario;
 use crate::verdict::{Kind, Statement};
 pub use answer::{Answer, answers, missed};
 pub(crate) use cited::cited;
+pub use fault_model::FaultModel;
 pub(crate) use recorded::recorded;
 pub use stake::modifies;
 pub(crate) use subject::subjects;
@@ -45,7 +46,6 @@ pub(crate) use tried::tried;
 pub(crate) use walked::{drawn, written};
 pub use within::is_within;
 pub(crate) use workloads::{grown, workloads};
-pub use world::World;
 
 /// A configuration of a protocol, with the properties to check in it.
 #[derive(Clone, Debug)]
@@ -83,13 +83,16 @@ impl Question {
         Cluster::facing(self.protocol.clone(), workload)
     }
 
-    /// The invariants that can be checked in `world`.
-    fn shared_invariants(&self, world: &World) -> impl Iterator<Item = Property<Erased>> {
+    /// The invariants that can be checked in `fault_model`.
+    fn shared_invariants(
+        &self,
+        fault_model: &FaultModel,
+    ) -> impl Iterator<Item = Property<Erased>> {
         // Each state has 2ⁿ sets of replicas to try, which no time limit could interrupt.
         let is_small = self.replicas <= 7;
         // The fault-free period retransmits and heals all links, even if a flag rules that out.
-        let heals =
-            !world.is_given("cut") && (world.repeats_for_ever() || !world.is_given("repeats"));
+        let heals = !fault_model.is_given("cut")
+            && (fault_model.repeats_for_ever() || !fault_model.is_given("repeats"));
         let is_feasible = move |it: &Property<Erased>| {
             (is_small || it.name != INTERSECTION.0) && (heals || it.name != CONVERGENCE.0)
         };

@@ -3,27 +3,27 @@
 use holdfast_cluster::consistency::Guarantee;
 use holdfast_cluster::{Client, Environment, NetworkKind, Property, Workload};
 
-use crate::ask::{Attempt, Guarantees, Question, World};
+use crate::ask::{Attempt, FaultModel, Guarantees, Question};
 use crate::error::Failure;
 
-/// Builds the workload for a run that violated `guarantee`, with the fault budget of `world`.
+/// Builds the workload for a run that violated `guarantee`, with the fault budget of `fault_model`.
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
 pub(crate) fn recorded(
-    world: &World,
+    fault_model: &FaultModel,
     question: &Question,
     guarantee: Guarantee,
     clients: &[Client],
 ) -> Result<Attempt, Failure> {
     // Clocks advance in every run.
     let is_given = |name: &str| name != "ticks" && name != "clock-skew";
-    let grown = world.grown(question.triggers, is_given);
-    let world = grown.as_ref().unwrap_or(world);
+    let grown = fault_model.grown(question.triggers, is_given);
+    let fault_model = grown.as_ref().unwrap_or(fault_model);
     let environment = Environment {
         network: NetworkKind::AtMostOnce,
         forgets: true,
-        ..world.environment(question.replicas, question.spared)?
+        ..fault_model.environment(question.replicas, question.spared)?
     };
     let clients = clients.iter().map(|client| Client { session: question.session, ..*client });
     // The leak is bounded, because there is one run in the life of a process.

@@ -7,7 +7,7 @@ use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_cluster::{Cluster, Environment, Narrate, Property, Scenario, Verdict, Workload};
 
 use super::workloads::of_the_table;
-use super::{Attempt, Question, World};
+use super::{Attempt, FaultModel, Question};
 use crate::error::Failure;
 use crate::guaranteed::of_columns;
 
@@ -49,12 +49,12 @@ fn written<'a>(
 
 /// The workloads of `trials` for a question, as they are in the protocol's first row.
 pub(crate) fn trials<'a>(
-    world: &World,
+    fault_model: &FaultModel,
     question: &Question,
     trials: impl Iterator<Item = &'a Trial>,
 ) -> Result<Vec<Attempt>, Failure> {
-    let grown = world.grown(question.triggers, |name| world.is_given(name));
-    of_the_table(grown.as_ref().unwrap_or(world), question, trials, |trial| {
+    let grown = fault_model.grown(question.triggers, |name| fault_model.is_given(name));
+    of_the_table(grown.as_ref().unwrap_or(fault_model), question, trials, |trial| {
         let first = question.definition.designs.first().map(|it| it.name);
         of_trial(question.definition, first.unwrap_or_default(), trial)
     })

@@ -21,7 +21,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Request, RequestId};
 
 use crate::ask::limits::{Limits, among};
-use crate::ask::{Attempt, Guarantees, Question, World, modifies};
+use crate::ask::{Attempt, FaultModel, Guarantees, Question, modifies};
 use crate::error::Failure;
 use crate::explore::AnyCluster;
 
@@ -44,19 +44,19 @@ struct Tried {
     judged: Vec<Property<Erased>>,
 }
 
-/// The workloads that try `ways` on `question`, within the limits of `world`. Equal workloads are
-/// merged.
+/// The workloads that try `ways` on `question`, within the limits of `fault_model`. Equal workloads
+/// are merged.
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
 pub(crate) fn tried(
-    world: &World,
+    fault_model: &FaultModel,
     question: &Question,
     ways: &[Way],
 ) -> Result<Vec<Attempt>, Failure> {
     let mut properties = properties(question.definition);
-    properties.extend(question.shared_invariants(world));
-    let may_repeat = question.recognises_requests || world.is_given("retries");
+    properties.extend(question.shared_invariants(fault_model));
+    let may_repeat = question.recognises_requests || fault_model.is_given("retries");
     let is_tried = |way: &&Way| {
         let retries = way.workload.environment.faults.retries;
         may_repeat
@@ -64,7 +64,7 @@ pub(crate) fn tried(
             || !(1..FaultBudget::UNLIMITED).contains(&retries)
     };
     tried_among(
-        world,
+        fault_model,
         question,
         &Vec::from_iter(ways.iter().filter(is_tried).copied()),
         &properties,
@@ -73,12 +73,12 @@ pub(crate) fn tried(
 
 /// Like [`tried`], but also with retries, and for the ways whose property is among `properties`.
 pub(super) fn tried_among(
-    world: &World,
+    fault_model: &FaultModel,
     question: &Question,
     ways: &[Way],
     properties: &[Property<Erased>],
 ) -> Result<Vec<Attempt>, Failure> {
-    let limits = Limits::of(world, question)?;
+    let limits = Limits::of(fault_model, question)?;
     let is_supported = |ask: Ask| {
         let request = Request::new(RequestId(1), ask.operation());
         (question.definition.supports)(&question.protocol, &request)
@@ -101,7 +101,7 @@ pub(super) fn tried_among(
             && !clients.iter().flat_map(Client::asks).any(is_absent);
         let Some(property) = property.filter(is_asked).filter(|_| can_change) else { continue };
         let is_refused = property.is_shared_invariant()
-            && !world.is_given("data")
+            && !fault_model.is_given("data")
             && clients.iter().flat_map(Client::asks).any(|ask| !is_supported(ask));
         if !limits.allow_requests(&clients)
             || is_refused

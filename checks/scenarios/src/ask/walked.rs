@@ -10,18 +10,21 @@ use holdfast_cluster::{
 use super::limits::{Limits, kind};
 use super::stake::not_at_stake;
 use super::tried::{Way, changes_members, tried_among};
-use super::{Attempt, Data, Guarantees, Question, World};
+use super::{Attempt, Data, FaultModel, Guarantees, Question};
 use crate::error::Failure;
 use crate::generated::design_run;
 
 /// The number of random runs whose workloads are walked.
 const DRAWN: u64 = 16;
 
-/// The workloads of the handwritten scenarios, within the limits of `world`.
+/// The workloads of the handwritten scenarios, within the limits of `fault_model`.
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub(crate) fn written(world: &World, question: &Question) -> Result<Vec<Attempt>, Failure> {
+pub(crate) fn written(
+    fault_model: &FaultModel,
+    question: &Question,
+) -> Result<Vec<Attempt>, Failure> {
     let (mut ways, mut properties) = (Vec::new(), Vec::new());
     // A preparation works only for the configuration that it was written for.
     for scenario in question.definition.scenarios().filter(|it| preparation(it.clients).is_empty())
@@ -40,15 +43,18 @@ pub(crate) fn written(world: &World, question: &Question) -> Result<Vec<Attempt>
             }
         }
     }
-    tried_among(world, question, &ways, &properties)
+    tried_among(fault_model, question, &ways, &properties)
 }
 
-/// The workloads of some random runs, within the limits of `world`.
+/// The workloads of some random runs, within the limits of `fault_model`.
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub(crate) fn drawn(world: &World, question: &Question) -> Result<Vec<Attempt>, Failure> {
-    let limits = Limits::of(world, question)?;
+pub(crate) fn drawn(
+    fault_model: &FaultModel,
+    question: &Question,
+) -> Result<Vec<Attempt>, Failure> {
+    let limits = Limits::of(fault_model, question)?;
     let runs = (0..DRAWN).filter_map(|seed| {
         let run = design_run(question.definition, &question.protocol, seed);
         // The preparation of a random run sets clocks apart, which the limits may not allow.

@@ -21,8 +21,8 @@ use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 pub(super) use designs::of_the_table;
 
-use super::world::Pairs;
-use super::{Attempt, Data, Guarantees, Question, World};
+use super::fault_model::Pairs;
+use super::{Attempt, Data, FaultModel, Guarantees, Question};
 use crate::error::Failure;
 
 /// The largest cluster in which all replicas may suspect each other, or convergence is checked.
@@ -31,22 +31,25 @@ const FEW: u8 = 4;
 
 const REGISTER: &str = "x";
 
-/// The workloads that answer `question` in `world`, the smallest first. Each has only the faults
-/// and clients that its own properties need.
+/// The workloads that answer `question` in `fault_model`, the smallest first. Each has only the
+/// faults and clients that its own properties need.
 ///
 /// # Errors
 /// If the flags name a replica that does not exist.
-pub(crate) fn workloads(world: &World, question: Question) -> Result<Vec<Attempt>, Failure> {
-    let environment = world.environment(question.replicas, question.spared)?;
+pub(crate) fn workloads(
+    fault_model: &FaultModel,
+    question: Question,
+) -> Result<Vec<Attempt>, Failure> {
+    let environment = fault_model.environment(question.replicas, question.spared)?;
     let last = question.replicas - 1;
-    let plan = Plan { world, question, environment, last };
+    let plan = Plan { fault_model, question, environment, last };
     let mut workloads = vec![plan.updates()];
     workloads.extend(plan.two_majorities());
     workloads.extend(plan.around_a_lost_disk());
     workloads.extend(plan.changes_of_members());
     workloads.extend(plan.at_rest());
     workloads.extend(plan.in_the_end());
-    if world.readers > 0 && world.data.is_judged_by_readers() {
+    if fault_model.readers > 0 && fault_model.data.is_judged_by_readers() {
         workloads.extend(plan.reads());
     }
     workloads.extend(plan.transactions());
@@ -58,11 +61,15 @@ pub(crate) fn workloads(world: &World, question: Question) -> Result<Vec<Attempt
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub(crate) fn grown(world: &World, question: &Question) -> Result<Vec<Attempt>, Failure> {
-    let Some(world) = world.grown(question.triggers, |name| world.is_given(name)) else {
+pub(crate) fn grown(
+    fault_model: &FaultModel,
+    question: &Question,
+) -> Result<Vec<Attempt>, Failure> {
+    let Some(fault_model) = fault_model.grown(question.triggers, |name| fault_model.is_given(name))
+    else {
         return Ok(Vec::new());
     };
-    let mut grown = workloads(&world, question.clone())?;
+    let mut grown = workloads(&fault_model, question.clone())?;
     grown.retain(|attempt| attempt.environment.faults.repeats != FaultBudget::UNLIMITED);
     for attempt in &mut grown {
         attempt.scenario.name = interned(&format!("{}-with-more-faults", attempt.name));
@@ -71,7 +78,7 @@ pub(crate) fn grown(world: &World, question: &Question) -> Result<Vec<Attempt>, 
 }
 
 struct Plan<'a> {
-    world: &'a World,
+    fault_model: &'a FaultModel,
     question: Question,
     environment: Environment,
     last: u8,
@@ -91,7 +98,7 @@ impl Plan<'_> {
     fn two_majorities(&self) -> Option<Attempt> {
         let Checklist { replicas, about_acknowledged, .. } = &self.question.checklist;
         let shared = replicas / 2;
-        if *replicas < FEW || !self.world.is_whole() || about_acknowledged.is_empty() {
+        if *replicas < FEW || !self.fault_model.is_whole() || about_acknowledged.is_empty() {
             return None;
         }
         let apart =
@@ -120,7 +127,7 @@ impl Plan<'_> {
     /// replicas cannot converge, or on a network where old messages accumulate, so that no state is
     /// at rest.
     fn at_rest(&self) -> Option<Attempt> {
-        let is_small = self.question.replicas <= FEW || self.world.repeats_for_ever();
+        let is_small = self.question.replicas <= FEW || self.fault_model.repeats_for_ever();
         if self.question.about_rest.is_empty() || !is_small || !self.can_come_to_rest() {
             return None;
         }
@@ -147,7 +154,7 @@ impl Plan<'_> {
         let faults = FaultBudget {
             repeats: FaultBudget::UNLIMITED,
             retries: FaultBudget::UNLIMITED,
-            losses: self.world.losses.unwrap_or(1),
+            losses: self.fault_model.losses.unwrap_or(1),
             suspicions: 0,
             ..self.environment.faults
         };
@@ -162,14 +169,19 @@ impl Plan<'_> {
 
     /// Whether no link is cut for good, and old messages do not accumulate.
     fn can_come_to_rest(&self) -> bool {
-        let is_datagram = self.world.network.is_none_or(|network| network == NetworkKind::Datagram);
+        let is_datagram =
+            self.fault_model.network.is_none_or(|network| network == NetworkKind::Datagram);
         is_datagram && self.environment.cut.is_empty()
     }
 
     /// The environment with these `suspecting` replicas, on the `usual` network unless a flag
     /// chooses one.
     fn environment_on(&self, usual: NetworkKind, suspecting: ReplicaSet) -> Environment {
-        Environment { network: self.world.network.unwrap_or(usual), suspecting, ..self.environment }
+        Environment {
+            network: self.fault_model.network.unwrap_or(usual),
+            suspecting,
+            ..self.environment
+        }
     }
 
     /// The properties of acknowledged updates, and the invariants.
@@ -197,12 +209,12 @@ impl Plan<'_> {
         }
         guarantees.retain(|guarantees| !guarantees.properties.is_empty());
         // With skew, a wait takes too many ticks. The known ways try that.
-        let may_wait = environment.clock_skew == 0 && !self.world.is_given("ticks");
+        let may_wait = environment.clock_skew == 0 && !self.fault_model.is_given("ticks");
         let patient = may_wait.then(|| self.question.protocol.patient(environment, &clients));
         let environment = patient.unwrap_or(environment);
         let repeats_for_ever = environment.faults.repeats == FaultBudget::UNLIMITED;
         let environment = Environment {
-            suspecting: self.world.suspecting.unwrap_or(environment.suspecting),
+            suspecting: self.fault_model.suspecting.unwrap_or(environment.suspecting),
             // Otherwise obsolete messages accumulate.
             forgets: repeats_for_ever || environment.network == NetworkKind::AtMostOnce,
             ..environment
@@ -237,7 +249,7 @@ impl Plan<'_> {
 
     /// The writers: the first at replica 0, the next at replica 1, and so on.
     fn writers(&self) -> Vec<Client> {
-        let writers = 0..self.world.writers;
+        let writers = 0..self.fault_model.writers;
         writers
             .map(|writer| self.client([(self.update(writer), writer % (self.last + 1))]))
             .collect()
@@ -250,7 +262,7 @@ impl Plan<'_> {
             1 => "2",
             _ => "3",
         };
-        match self.world.data {
+        match self.fault_model.data {
             Data::Register => Ask::Write(REGISTER, value),
             Data::Counter => Ask::Add(REGISTER, if writer == 0 { 1 } else { -1 }),
             Data::Set if writer == 1 => Ask::Exclude(REGISTER, "1"),
@@ -260,7 +272,7 @@ impl Plan<'_> {
     }
 
     fn client(&self, asks: impl IntoIterator<Item = (Ask, u8)>) -> Client {
-        let whom = |at| if self.world.anywhere { At::Any } else { At::Replica(at) };
+        let whom = |at| if self.fault_model.anywhere { At::Any } else { At::Replica(at) };
         let script: Vec<_> = asks.into_iter().map(|(ask, at)| Step::Ask(ask, whom(at))).collect();
         Client { session: self.question.session, script: script.leak() }
     }

@@ -152,8 +152,8 @@ impl<'a> Search<'a> {
         let way =
             Way { scenario: "", property: self.property, workload: self.violated_in.workload() };
         let decision = configuration.tried(&[way]);
-        decision.is_ok_and(|worlds| {
-            let mut decision = Decision::of(worlds, &[self.property]);
+        decision.is_ok_and(|scenarios| {
+            let mut decision = Decision::of(scenarios, &[self.property]);
             decision.run(SHORT, self.resources);
             decision.is_violated(self.property)
         })
@@ -174,21 +174,21 @@ impl<'a> Search<'a> {
     /// The number of steps to the `preferred` witness, or else to the first: an answered read,
     /// where clients read.
     fn steps_to(&self, preferred: Option<&str>, configuration: &Configuration) -> Option<u16> {
-        let worlds = configuration.own_worlds(&[self.property]).ok()?;
-        let world = worlds.first()?;
-        let witnesses = world.statements().enumerate();
+        let scenarios = configuration.own_scenarios(&[self.property]).ok()?;
+        let scenario = scenarios.first()?;
+        let witnesses = scenario.statements().enumerate();
         let witnesses = witnesses.filter(|(_, statement)| statement.kind == Kind::Witness);
         let (index, _) = witnesses.min_by_key(|(_, witness)| Some(witness.name) != preferred)?;
         let supervisor = Supervisor::new(self.resources.memory);
         let sought = Sought::Nearest(vec![index]);
         let found =
-            world.cluster.explore(&sought, SearchOptions::default(), &supervisor.watch(SHORT));
+            scenario.cluster.explore(&sought, SearchOptions::default(), &supervisor.watch(SHORT));
         u16::try_from(found.traces.get(index)?.as_ref()?.steps()).ok()
     }
 }
 
-/// A request is not answered in the world that is explored for it. That costs more than any number
-/// of steps.
+/// A request is not answered in the scenario that is explored for it. That costs more than any
+/// number of steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Unanswered;
 

@@ -1,6 +1,5 @@
-//! Finds generated scenarios (`worlds` in the code) that answer the same question, so that only one
-//! of them has to be explored completely. For example, one scenario may include all the runs of
-//! another.
+//! Finds generated scenarios that answer the same question, so that only one of them has to be
+//! explored completely. For example, one scenario may include all the runs of another.
 
 use holdfast_cluster::{Environment, NetworkKind};
 
@@ -24,39 +23,42 @@ pub(super) struct Alike {
 }
 
 impl Alike {
-    /// Compares the worlds from `first` on. Those before have other configurations.
-    pub(super) fn of(worlds: &[Attempt], first: usize) -> Self {
-        let others =
-            |one: usize| (first..worlds.len()).filter(move |other| one >= first && *other != one);
-        let twin =
-            |world: usize| others(world).find(|other| are_twins(&worlds[world], &worlds[*other]));
-        let has_copies = |world: usize| worlds[world].environment.network == NetworkKind::Datagram;
+    /// Compares the scenarios from `first` on. Those before have other configurations.
+    pub(super) fn of(scenarios: &[Attempt], first: usize) -> Self {
+        let others = |one: usize| {
+            (first..scenarios.len()).filter(move |other| one >= first && *other != one)
+        };
+        let twin = |scenario: usize| {
+            others(scenario).find(|other| are_twins(&scenarios[scenario], &scenarios[*other]))
+        };
+        let has_copies =
+            |scenario: usize| scenarios[scenario].environment.network == NetworkKind::Datagram;
         // A way that is tried with copies of messages, although its counterexample has none.
-        let is_shortcut = Vec::from_iter((0..worlds.len()).map(|one| {
-            let ways = &worlds[one].ways;
-            let repeats = |twin: usize| ways.iter().all(|it| worlds[twin].ways.contains(it));
+        let is_shortcut = Vec::from_iter((0..scenarios.len()).map(|one| {
+            let ways = &scenarios[one].ways;
+            let repeats = |twin: usize| ways.iter().all(|it| scenarios[twin].ways.contains(it));
             has_copies(one) && !ways.is_empty() && twin(one).is_some_and(repeats)
         }));
-        let wholes = Vec::from_iter((0..worlds.len()).map(|one| {
-            let is_whole = |it: &usize| !is_shortcut[*it] && is_decided_by(worlds, one, *it);
+        let wholes = Vec::from_iter((0..scenarios.len()).map(|one| {
+            let is_whole = |it: &usize| !is_shortcut[*it] && is_decided_by(scenarios, one, *it);
             Vec::from_iter(others(one).filter(is_whole))
         }));
         // Copies add runs, so a search with them decides the one without them, but not vice versa.
         let deciding = |one: usize| {
             let these = Vec::from_iter([one].into_iter().chain(wholes[one].iter().copied()));
             let twins = these.iter().filter_map(|it| twin(*it)).filter(|it| has_copies(*it));
-            let twins = twins.filter(|it| judges_all(&worlds[*it], &worlds[one]));
+            let twins = twins.filter(|it| judges_all(&scenarios[*it], &scenarios[one]));
             Vec::from_iter(these.iter().copied().chain(twins))
         };
         let served = |one: usize| twin(one).filter(|_| is_shortcut[one]).unwrap_or(one);
         Self {
-            deciding: (0..worlds.len()).map(|one| deciding(served(one))).collect(),
-            is_part: (0..worlds.len()).map(|one| !wholes[served(one)].is_empty()).collect(),
+            deciding: (0..scenarios.len()).map(|one| deciding(served(one))).collect(),
+            is_part: (0..scenarios.len()).map(|one| !wholes[served(one)].is_empty()).collect(),
             is_shortcut,
         }
     }
 
-    /// Puts so many worlds first, each of which decides only itself.
+    /// Puts so many scenarios first, each of which decides only itself.
     pub(super) fn prepend(&mut self, count: usize) {
         self.deciding.iter_mut().flatten().for_each(|it| *it += count);
         self.deciding.splice(..0, (0..count).map(|it| vec![it]));
@@ -64,7 +66,7 @@ impl Alike {
         self.is_shortcut.splice(..0, vec![false; count]);
     }
 
-    /// Puts the worlds of `other` last.
+    /// Puts the scenarios of `other` last.
     pub(super) fn append(&mut self, mut other: Self) {
         other.deciding.iter_mut().flatten().for_each(|it| *it += self.deciding.len());
         self.deciding.extend(other.deciding);
@@ -72,37 +74,37 @@ impl Alike {
         self.is_shortcut.extend(other.is_shortcut);
     }
 
-    /// Whether the result of `world` counts. Which of two twins ends first depends on the load, so
-    /// a shortcut may only confirm what its twin would find.
-    pub(super) fn counts(&self, world: usize, exploration: &Exploration) -> bool {
+    /// Whether the result of `scenario` counts. Which of two twins ends first depends on the load,
+    /// so a shortcut may only confirm what its twin would find.
+    pub(super) fn counts(&self, scenario: usize, exploration: &Exploration) -> bool {
         let mut traces = exploration.traces.iter().flatten();
-        !self.is_shortcut[world] || traces.all(|it| it.violation.is_none())
+        !self.is_shortcut[scenario] || traces.all(|it| it.violation.is_none())
     }
 
-    /// Whether one of two worlds decides the other.
+    /// Whether one of two scenarios decides the other.
     pub(super) fn are(&self, one: usize, other: usize) -> bool {
         self.deciding[one].contains(&other) || self.deciding[other].contains(&one)
     }
 }
 
-/// Whether `statement` cannot be said to hold without `world`.
-pub(super) fn decides(world: &Attempt, statement: &Statement) -> bool {
-    world.is_telling_of(statement.name) && can_violate(world, statement)
+/// Whether `statement` cannot be said to hold without `scenario`.
+pub(super) fn decides(scenario: &Attempt, statement: &Statement) -> bool {
+    scenario.is_telling_of(statement.name) && can_violate(scenario, statement)
 }
 
-/// Whether a violation of `statement` in `world` counts. Clients that read, modify and write in
+/// Whether a violation of `statement` in `scenario` counts. Clients that read, modify and write in
 /// steps say nothing about those that only read and write.
-pub(super) fn can_violate(world: &Attempt, statement: &Statement) -> bool {
-    let is_made_for_it = world.ways.is_empty();
+pub(super) fn can_violate(scenario: &Attempt, statement: &Statement) -> bool {
+    let is_made_for_it = scenario.ways.is_empty();
     statement.kind.is_guarantee()
-        && !world.is_apart(statement)
-        && (is_made_for_it || world.is_telling_of(statement.name))
+        && !scenario.is_apart(statement)
+        && (is_made_for_it || scenario.is_telling_of(statement.name))
 }
 
-/// Whether the world `one` of `worlds` has only runs that `other` has, and `other` judges the same.
-/// Of two that are equal in that, the first one decides.
-fn is_decided_by(worlds: &[Attempt], one: usize, other: usize) -> bool {
-    let (small, large) = (&worlds[one], &worlds[other]);
+/// Whether the scenario `one` of `scenarios` has only runs that `other` has, and `other` judges the
+/// same. Of two that are equal in that, the first one decides.
+fn is_decided_by(scenarios: &[Attempt], one: usize, other: usize) -> bool {
+    let (small, large) = (&scenarios[one], &scenarios[other]);
     let is_part = |small: &Attempt, large: &Attempt| {
         small.clients == large.clients && is_within(small.workload(), large.workload())
     };
@@ -119,11 +121,11 @@ fn judges_all(one: &Attempt, other: &Attempt) -> bool {
     other.statements().filter(|it| decides(other, it)).all(|it| judges(it.name))
 }
 
-/// Whether two worlds differ in their network alone.
+/// Whether two scenarios differ in their network alone.
 fn are_twins(one: &Attempt, other: &Attempt) -> bool {
     let Environment { network, forgets, symmetry, .. } = other.environment;
-    let invariants = |world: &Attempt| {
-        Vec::from_iter(world.statements().filter_map(|it| Some(Invariant::named(it.name)?.name)))
+    let invariants = |scenario: &Attempt| {
+        Vec::from_iter(scenario.statements().filter_map(|it| Some(Invariant::named(it.name)?.name)))
     };
     one.environment.network != network
         && invariants(one) == invariants(other)

@@ -59,9 +59,9 @@ impl Decision {
                 ways.extend(ways_of(entry, &others));
             }
         }
-        let first = self.worlds.len();
+        let first = self.scenarios.len();
         self.append(Self::of(configuration.tried(&ways)?, &[]));
-        self.beyond_theorems.extend(first..self.worlds.len());
+        self.beyond_theorems.extend(first..self.scenarios.len());
         Ok(self)
     }
 

@@ -42,18 +42,20 @@ impl Decision {
         if proved.is_empty() {
             return Ok(self);
         }
-        let mut worlds = configuration.own_worlds(&proved)?;
-        worlds.extend(configuration.tried(&ways(family, &proved))?);
-        let (supervisor, each) = (Supervisor::new(resources.memory), STATES / worlds.len().max(1));
-        let found =
-            on_threads(&worlds, resources.threads, |it| refutation(it, &proved, each, &supervisor));
-        let Some((world, found)) =
-            worlds.into_iter().zip(found).find_map(|(world, found)| Some((world, found?)))
+        let mut scenarios = configuration.own_scenarios(&proved)?;
+        scenarios.extend(configuration.tried(&ways(family, &proved))?);
+        let (supervisor, each) =
+            (Supervisor::new(resources.memory), STATES / scenarios.len().max(1));
+        let found = on_threads(&scenarios, resources.threads, |it| {
+            refutation(it, &proved, each, &supervisor)
+        });
+        let Some((scenario, found)) =
+            scenarios.into_iter().zip(found).find_map(|(scenario, found)| Some((scenario, found?)))
         else {
             return Ok(self);
         };
         let mut searched = Self::except(family, configuration, &self.wanted, None)?;
-        searched.add_explored(world, found);
+        searched.add_explored(scenario, found);
         let contradicted = proved.iter().find(|name| searched.is_violated(name));
         let contradicted = contradicted.and_then(|name| self.theorem(name));
         Ok(Self { contradicted, first: self.first, fewer: None, ..searched })
@@ -66,30 +68,30 @@ impl Decision {
         self.contradicted
     }
 
-    fn add_explored(&mut self, world: Attempt, found: Exploration) {
-        let index = self.worlds.len();
-        self.append(Self::of(vec![world], &[]));
+    fn add_explored(&mut self, scenario: Attempt, found: Exploration) {
+        let index = self.scenarios.len();
+        self.append(Self::of(vec![scenario], &[]));
         self.note(index, found);
     }
 }
 
-/// Searches up to `states` states of `world`. Returns the result if it has a panic or a violation
-/// of a `proved` property.
+/// Searches up to `states` states of `scenario`. Returns the result if it has a panic or a
+/// violation of a `proved` property.
 fn refutation(
-    world: &Attempt,
+    scenario: &Attempt,
     proved: &[&str],
     states: usize,
     supervisor: &Supervisor,
 ) -> Option<Exploration> {
-    let judged = world.statements().enumerate();
-    let sought = judged.filter(|(_, it)| proved.contains(&it.name) && can_violate(world, it));
+    let judged = scenario.statements().enumerate();
+    let sought = judged.filter(|(_, it)| proved.contains(&it.name) && can_violate(scenario, it));
     let sought: Vec<_> = sought.map(|(index, _)| index).collect();
     sought.first()?;
     let handle = supervisor.watch(Duration::MAX);
-    let is_slow = world.statements().any(|it| Invariant::named(it.name).is_some());
+    let is_slow = scenario.statements().any(|it| Invariant::named(it.name).is_some());
     handle.limit_states(if is_slow { states.min(SLOW_STATES) } else { states });
     // With many replicas, the renamings would cost more than a search of this size.
-    let found = world.cluster.explore(
+    let found = scenario.cluster.explore(
         &Sought::Any(sought.clone()),
         SearchOptions::with(Reductions::None),
         &handle,

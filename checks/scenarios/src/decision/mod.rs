@@ -4,10 +4,10 @@
 //! is *kept* if the searches explored their scenarios completely without finding one. Otherwise it
 //! is *open*, and the result lists the scenarios whose search did not finish.
 //!
-//! Two kinds of scenarios (`worlds` in the code) are explored: those that are generated for the
-//! configuration, and those that repeat a known way to violate the property. A known way is the
-//! requests and faults with which a handwritten scenario violates the property. The scenarios are
-//! explored in small batches, so that the answer does not depend on the number of threads.
+//! Two kinds of scenarios are explored: those that are generated for the configuration, and those
+//! that repeat a known way to violate the property. A known way is the requests and faults with
+//! which a handwritten scenario violates the property. The scenarios are explored in small batches,
+//! so that the answer does not depend on the number of threads.
 //!
 //! A configuration of five replicas is explored with fewer, usually three, if the protocol's
 //! `enough_replicas` allows that. It does so where majorities decide or a controller tracks the
@@ -40,23 +40,23 @@ use crate::verdict::{Finding, Judgement, Kind, Statement, Status};
 use alike::{Alike, decides};
 use ways::ways;
 
-/// A question about some properties of a configuration, with the generated scenarios (worlds) that
-/// decide it.
+/// A question about some properties of a configuration, with the generated scenarios (scenarios)
+/// that decide it.
 #[derive(Debug, Default)]
 pub struct Decision {
     wanted: Vec<&'static str>,
-    worlds: Vec<Attempt>,
+    scenarios: Vec<Attempt>,
     judgements: Vec<Option<Judgement>>,
-    /// Which worlds decide the same.
+    /// Which scenarios decide the same.
     alike: Alike,
     /// The shortcuts that have found a violation, which says nothing about their twins.
     given_up: BTreeSet<usize>,
-    /// With how many replicas the worlds were made, if they are fewer than asked about.
+    /// With how many replicas the scenarios were made, if they are fewer than asked about.
     fewer: Option<u8>,
     violated: BTreeSet<&'static str>,
     /// The proved properties, which need no search.
     proved: Vec<Proved>,
-    /// The worlds that have to be explored even for a proved property.
+    /// The scenarios that have to be explored even for a proved property.
     beyond_theorems: BTreeSet<usize>,
     /// The theorem that is not cited, because a search contradicts it.
     contradicted: Option<&'static str>,
@@ -67,7 +67,7 @@ pub struct Decision {
 }
 
 impl Decision {
-    /// The question whether `configuration` keeps `properties`, in the worlds made for it and on
+    /// The question whether `configuration` keeps `properties`, in the scenarios made for it and on
     /// all known ways to violate them.
     ///
     /// # Errors
@@ -102,14 +102,14 @@ impl Decision {
         let mut row = smaller.as_ref().map_or(configuration, |it| &it.1).row(&self.wanted)?;
         let is_searched =
             |it: &Statement| it.kind.is_guarantee() && self.theorem(it.name).is_none();
-        let is_new = |it: &Attempt| self.worlds.iter().all(|known| known.name != it.name);
+        let is_new = |it: &Attempt| self.scenarios.iter().all(|known| known.name != it.name);
         // The theorems are cited for the faults of the flags, which need not lose a machine.
         let loses_a_machine = |it: &Attempt| it.environment.faults.permanent_crashes > 0;
         row.retain(|it| is_new(it) && (loses_a_machine(it) || it.statements().any(is_searched)));
         self.beyond_theorems = (0..row.len()).filter(|it| loses_a_machine(&row[*it])).collect();
         self.alike.prepend(row.len());
         self.judgements.splice(..0, vec![None; row.len()]);
-        self.worlds.splice(..0, row);
+        self.scenarios.splice(..0, row);
         Ok(self)
     }
 
@@ -153,8 +153,8 @@ impl Decision {
         Self::on(&ways, configuration, properties, except.is_none().then_some(family))
     }
 
-    /// The question in the worlds made for `configuration`, in those of `ways`, and in those where
-    /// the scenarios of `family` show what its missing safeguards are for.
+    /// The question in the scenarios made for `configuration`, in those of `ways`, and in those
+    /// where the scenarios of `family` show what its missing safeguards are for.
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
@@ -170,35 +170,35 @@ impl Decision {
         let enough = configuration.with_enough_replicas().or_else(majorities);
         let fewer = enough.as_ref().map(|(count, _)| *count);
         let configuration = enough.as_ref().map_or(configuration, |(_, smaller)| smaller);
-        let other_sizes = match family {
-            Some(family) => safeguards::worlds(family, configuration, properties)?,
+        let other_sizes = match protocol {
+            Some(protocol) => safeguards::attempts(protocol, configuration, properties)?,
             None => Vec::new(),
         };
-        let mut worlds = configuration.own_worlds(properties)?;
-        worlds.extend(configuration.tried(ways)?);
-        Ok(Self { fewer, ..Self::with_others(other_sizes, worlds, properties) })
+        let mut scenarios = configuration.own_scenarios(properties)?;
+        scenarios.extend(configuration.tried(ways)?);
+        Ok(Self { fewer, ..Self::with_others(other_sizes, scenarios, properties) })
     }
 
-    /// The question whether `properties` are kept in `worlds`.
+    /// The question whether `properties` are kept in `scenarios`.
     #[must_use]
-    pub fn of(worlds: Vec<Attempt>, properties: &[&'static str]) -> Self {
-        Self::with_others(Vec::new(), worlds, properties)
+    pub fn of(scenarios: Vec<Attempt>, properties: &[&'static str]) -> Self {
+        Self::with_others(Vec::new(), scenarios, properties)
     }
 
-    /// Like [`Self::of`], with `other` worlds whose configurations have different sizes.
-    fn with_others(other: Vec<Attempt>, worlds: Vec<Attempt>, wanted: &[&'static str]) -> Self {
+    /// Like [`Self::of`], with `other` scenarios whose configurations have different sizes.
+    fn with_others(other: Vec<Attempt>, scenarios: Vec<Attempt>, wanted: &[&'static str]) -> Self {
         let first = other.len();
-        let worlds: Vec<_> = other.into_iter().chain(worlds).collect();
+        let scenarios: Vec<_> = other.into_iter().chain(scenarios).collect();
         Self {
             wanted: wanted.to_vec(),
-            alike: Alike::of(&worlds, first),
-            judgements: vec![None; worlds.len()],
-            worlds,
+            alike: Alike::of(&scenarios, first),
+            judgements: vec![None; scenarios.len()],
+            scenarios,
             ..Self::default()
         }
     }
 
-    /// Adds the properties and worlds of the question `other`, which has not run yet. All
+    /// Adds the properties and scenarios of the question `other`, which has not run yet. All
     /// properties then get a full search, even if the main guarantee is violated.
     pub fn widen(&mut self, other: Self) {
         self.first = None;
@@ -208,14 +208,14 @@ impl Decision {
     fn append(&mut self, other: Self) {
         self.alike.append(other.alike);
         self.wanted.extend(other.wanted);
-        self.worlds.extend(other.worlds);
+        self.scenarios.extend(other.scenarios);
         self.judgements.extend(other.judgements);
     }
 
-    /// Whether world `index` was explored to its end, or another one that decides the same.
+    /// Whether scenario `index` was explored to its end, or another one that decides the same.
     fn is_over(&self, index: usize) -> bool {
-        self.alike.deciding[index].iter().any(|world| {
-            let judgement = self.judgements[*world].as_ref();
+        self.alike.deciding[index].iter().any(|scenario| {
+            let judgement = self.judgements[*scenario].as_ref();
             judgement.is_some_and(|judgement| judgement.truncated().is_none())
         })
     }
@@ -226,13 +226,13 @@ impl Decision {
         self.fewer
     }
 
-    /// The explored worlds with their results, each once.
+    /// The explored scenarios with their results, each once.
     pub fn found(&self) -> impl Iterator<Item = (&Attempt, &Judgement)> {
-        let worlds = self.worlds.iter().zip(&self.judgements).enumerate();
-        worlds.filter_map(|(index, (world, judgement))| {
+        let scenarios = self.scenarios.iter().zip(&self.judgements).enumerate();
+        scenarios.filter_map(|(index, (scenario, judgement))| {
             let judgement = judgement.as_ref()?;
             let is_done_elsewhere = judgement.truncated().is_some() && self.is_over(index);
-            (!is_done_elsewhere).then_some((world, judgement))
+            (!is_done_elsewhere).then_some((scenario, judgement))
         })
     }
 
@@ -253,23 +253,23 @@ impl Decision {
         &self.wanted
     }
 
-    /// The number of worlds.
+    /// The number of scenarios.
     #[must_use]
-    pub const fn worlds(&self) -> usize {
-        self.worlds.len()
+    pub const fn scenarios(&self) -> usize {
+        self.scenarios.len()
     }
 
-    /// Whether `property` is proved, or any world judges it.
+    /// Whether `property` is proved, or any scenario judges it.
     #[must_use]
     pub fn judges(&self, property: &str) -> bool {
-        let mut judged = self.worlds.iter().flat_map(|world| world.statements());
+        let mut judged = self.scenarios.iter().flat_map(|scenario| scenario.statements());
         self.theorem(property).is_some() || judged.any(|statement| statement.name == property)
     }
 
-    /// The world with the shortest trace to a violation of `property`.
+    /// The scenario with the shortest trace to a violation of `property`.
     #[must_use]
     pub fn violated_in(&self, property: &str) -> Option<&Attempt> {
-        self.shortest(property).map(|(_, world)| world)
+        self.shortest(property).map(|(_, scenario)| scenario)
     }
 
     /// The number of steps of the shortest counterexample to `property`.
@@ -287,7 +287,7 @@ impl Decision {
                 Finding::Decided(_) | Finding::ReachedIn(_) | Finding::Undecided => None,
             }
         };
-        let violated = self.found().filter_map(|(world, found)| Some((steps(found)?, world)));
+        let violated = self.found().filter_map(|(scenario, found)| Some((steps(found)?, scenario)));
         violated.min_by_key(|(steps, _)| *steps)
     }
 
@@ -297,8 +297,8 @@ impl Decision {
         self.violated.contains(property)
     }
 
-    /// Whether `property` holds: it is proved, or every world was explored to its end, and some put
-    /// it to the test.
+    /// Whether `property` holds: it is proved, or every scenario was explored to its end, and some
+    /// put it to the test.
     #[must_use]
     pub fn holds(&self, property: &str) -> bool {
         if self.theorem(property).is_some() {
@@ -312,33 +312,34 @@ impl Decision {
                 .is_some_and(|answer| answer.status() == Status::Fine && !answer.is_not_asked())
     }
 
-    /// Whether a world that could violate `property` was not explored to its end.
+    /// Whether a scenario that could violate `property` was not explored to its end.
     pub fn is_open(&self, property: &str) -> bool {
         self.missing(property).next().is_some()
     }
 
-    /// The worlds that could violate `property` and were not explored to their end, with the
+    /// The scenarios that could violate `property` and were not explored to their end, with the
     /// reason.
     pub fn missing(&self, property: &str) -> impl Iterator<Item = (&Attempt, Cause)> {
         let is_proved = self.theorem(property).is_some();
         let is_needed = move |index: &usize| !is_proved || self.beyond_theorems.contains(index);
-        let open = (0..self.worlds.len()).filter(is_needed).filter(|index| !self.is_over(*index));
+        let open =
+            (0..self.scenarios.len()).filter(is_needed).filter(|index| !self.is_over(*index));
         open.filter_map(move |index| {
-            let world = &self.worlds[index];
-            let mut judged = world.statements();
-            let judges = judged.any(|judged| judged.name == property && decides(world, judged));
+            let scenario = &self.scenarios[index];
+            let mut judged = scenario.statements();
+            let judges = judged.any(|judged| judged.name == property && decides(scenario, judged));
             let judgement = self.judgements[index].as_ref();
             let cause = judgement.and_then(Judgement::truncated).unwrap_or(Cause::Time);
-            judges.then_some((world, cause))
+            judges.then_some((scenario, cause))
         })
     }
 
-    /// The scenarios that show how to violate one of the properties, in worlds that were explored
-    /// to their end.
+    /// The scenarios that show how to violate one of the properties, in scenarios that were
+    /// explored to their end.
     #[must_use]
     pub fn ways(&self) -> BTreeSet<&'static str> {
         let over = self.found().filter(|(_, judgement)| judgement.truncated().is_none());
-        over.flat_map(|(world, _)| world.ways.iter().copied()).collect()
+        over.flat_map(|(scenario, _)| scenario.ways.iter().copied()).collect()
     }
 }
 

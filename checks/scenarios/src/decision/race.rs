@@ -10,10 +10,10 @@ use super::alike::Alike;
 use super::search::Search;
 use crate::explore::{Cause, End, Exploration, SearchHandle};
 
-/// Paused searches with the indices of their worlds, the oldest first.
+/// Paused searches with the indices of their scenarios, the oldest first.
 pub(super) type Paused = Vec<(usize, Search)>;
 
-/// Worlds on their way, by their index.
+/// Scenarios on their way, by their index.
 pub(super) struct Race<'a> {
     alike: &'a Alike,
     state: Mutex<State>,
@@ -28,13 +28,14 @@ struct State {
 }
 
 impl<'a> Race<'a> {
-    pub(super) fn of(worlds: &[usize], alike: &'a Alike) -> Self {
-        let state = State { waiting: worlds.iter().copied().collect(), ..State::default() };
+    pub(super) fn of(scenarios: &[usize], alike: &'a Alike) -> Self {
+        let state = State { waiting: scenarios.iter().copied().collect(), ..State::default() };
         Self { alike, state: Mutex::new(state) }
     }
 
-    /// Gives each world a turn of `time`, on this number of threads. `search` begins the search of
-    /// one, or finds the paused one. Returns the results of those that have ended, and the others.
+    /// Gives each scenario a turn of `time`, on this number of threads. `search` begins the search
+    /// of one, or finds the paused one. Returns the results of those that have ended, and the
+    /// others.
     pub(super) fn run(
         self,
         threads: usize,
@@ -42,10 +43,10 @@ impl<'a> Race<'a> {
         search: &(impl Fn(usize) -> Search + Sync),
     ) -> (Vec<(usize, Exploration)>, Paused) {
         let one_after_the_other = || {
-            while let Some((world, search)) = self.start(search) {
+            while let Some((scenario, search)) = self.start(search) {
                 match search.turn(time) {
-                    Ok(exploration) => self.end(world, exploration),
-                    Err(search) => self.state().paused.push((world, search)),
+                    Ok(exploration) => self.end(scenario, exploration),
+                    Err(search) => self.state().paused.push((scenario, search)),
                 }
             }
         };
@@ -59,29 +60,31 @@ impl<'a> Race<'a> {
         (ended, paused)
     }
 
-    /// The next world that no other one has decided.
+    /// The next scenario that no other one has decided.
     fn start(&self, search: impl Fn(usize) -> Search) -> Option<(usize, Search)> {
         let mut state = self.state();
         let State { waiting, running, ended, .. } = &mut *state;
-        let is_decided = |world: usize| {
+        let is_decided = |scenario: usize| {
             let mut whole =
                 ended.iter().filter(|(other, it)| is_whole(it) && self.alike.counts(*other, it));
-            whole.any(|(other, _)| self.alike.deciding[world].contains(other))
+            whole.any(|(other, _)| self.alike.deciding[scenario].contains(other))
         };
-        let world = std::iter::from_fn(|| waiting.pop_front()).find(|world| !is_decided(*world))?;
-        let search = search(world);
-        running.push((world, Arc::clone(&search.handle)));
-        Some((world, search))
+        let scenario =
+            std::iter::from_fn(|| waiting.pop_front()).find(|scenario| !is_decided(*scenario))?;
+        let search = search(scenario);
+        running.push((scenario, Arc::clone(&search.handle)));
+        Some((scenario, search))
     }
 
-    fn end(&self, world: usize, exploration: Exploration) {
+    fn end(&self, scenario: usize, exploration: Exploration) {
         let mut state = self.state();
-        if is_whole(&exploration) && self.alike.counts(world, &exploration) {
+        if is_whole(&exploration) && self.alike.counts(scenario, &exploration) {
             let running = state.running.iter();
-            let decided = running.filter(|(other, _)| self.alike.deciding[*other].contains(&world));
+            let decided =
+                running.filter(|(other, _)| self.alike.deciding[*other].contains(&scenario));
             decided.for_each(|(_, handle)| handle.stop(Cause::Time));
         }
-        state.ended.push((world, exploration));
+        state.ended.push((scenario, exploration));
     }
 
     fn state(&self) -> MutexGuard<'_, State> {

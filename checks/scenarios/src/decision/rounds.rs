@@ -11,10 +11,10 @@ use super::search::Search;
 use crate::explore::{Exploration, Resources, SearchHandle, Supervisor, interrupt};
 use crate::verdict::Judgement;
 
-/// How many worlds are explored before their violations are compared.
+/// How many scenarios are explored before their violations are compared.
 const TOGETHER: usize = 4;
 
-/// The time for each world at first, so that a large one does not keep the others waiting.
+/// The time for each scenario at first, so that a large one does not keep the others waiting.
 const AT_FIRST: Duration = Duration::from_millis(500);
 
 /// The number of paused searches that are kept, with their memory. Others begin again.
@@ -34,12 +34,12 @@ impl Decision {
         let begun = Instant::now();
         let supervisor = Supervisor::new(resources.memory).storing(resources.storage.clone());
         for (round, limit) in [AT_FIRST, AT_FIRST * 10, Duration::MAX].into_iter().enumerate() {
-            let mut open: Vec<_> = (0..self.worlds.len()).collect();
+            let mut open: Vec<_> = (0..self.scenarios.len()).collect();
             if round > 0 {
                 if self.ended_early() {
                     return;
                 }
-                open.retain(|world| !self.alike.is_part[*world]);
+                open.retain(|scenario| !self.alike.is_part[*scenario]);
                 // Twins come last, and what the first ones could not end soon they may.
                 open.reverse();
             }
@@ -59,11 +59,11 @@ impl Decision {
         }
     }
 
-    /// Takes the next worlds out of `open`, which are explored together: with those that decide the
-    /// same, if they may take long.
+    /// Takes the next scenarios out of `open`, which are explored together: with those that decide
+    /// the same, if they may take long.
     fn next_of(&self, open: &mut Vec<usize>, takes_long: bool) -> Vec<usize> {
         let mut some = Vec::new();
-        open.retain(|world| !self.open_in(*world).is_empty());
+        open.retain(|scenario| !self.open_in(*scenario).is_empty());
         while let Some(next) = open.first().copied()
             && some.len() < TOGETHER
         {
@@ -73,19 +73,20 @@ impl Decision {
         some
     }
 
-    /// The indices of the properties that world `index` can still decide.
+    /// The indices of the properties that scenario `index` can still decide.
     fn open_in(&self, index: usize) -> Vec<usize> {
         if self.is_over(index) || self.given_up.contains(&index) {
             return Vec::new();
         }
-        let world = &self.worlds[index];
-        let judged = world.statements().enumerate();
+        let scenario = &self.scenarios[index];
+        let judged = scenario.statements().enumerate();
         let is_open = |name| self.wanted.contains(&name) && !self.violated.contains(name);
-        let open = judged.filter(|(_, judged)| is_open(judged.name) && can_violate(world, judged));
+        let open =
+            judged.filter(|(_, judged)| is_open(judged.name) && can_violate(scenario, judged));
         open.map(|(index, _)| index).collect()
     }
 
-    /// Gives `some` worlds a turn of `time`. `watch` starts the clock of a new search.
+    /// Gives `some` scenarios a turn of `time`. `watch` starts the clock of a new search.
     fn explore(
         &mut self,
         some: &[usize],
@@ -96,9 +97,9 @@ impl Decision {
         let earlier = Mutex::new(&mut *paused);
         let search = |index: usize| {
             let mut earlier = earlier.lock().unwrap_or_else(PoisonError::into_inner);
-            let own = earlier.extract_if(.., |(world, _)| *world == index).next();
+            let own = earlier.extract_if(.., |(scenario, _)| *scenario == index).next();
             own.map(|(_, search)| search).unwrap_or_else(|| {
-                let cluster = self.worlds[index].cluster.clone();
+                let cluster = self.scenarios[index].cluster.clone();
                 Search::begin(cluster, self.open_in(index), resources.whole, watch())
             })
         };
@@ -130,13 +131,13 @@ impl Decision {
             self.given_up.insert(index);
             return;
         }
-        let world = &self.worlds[index];
-        let claims = world.statements().map(|statement| (*statement, None));
+        let scenario = &self.scenarios[index];
+        let claims = scenario.statements().map(|statement| (*statement, None));
         let judgement = Judgement::new(exploration, claims);
         for judged in &judgement.judged {
             // A violation by clients that read, modify and write is none by those that only read
             // and write.
-            if judged.finding.is_violation() && can_violate(world, &judged.statement) {
+            if judged.finding.is_violation() && can_violate(scenario, &judged.statement) {
                 self.violated.insert(judged.statement.name);
             }
         }

@@ -56,7 +56,7 @@ fn sizes(entry: &AnyScenario, configuration: &Configuration) -> Vec<Setting> {
     sizes.filter(|setting| !chosen.contains(setting) && usual(setting.flag)).cloned().collect()
 }
 
-/// The sizes with which the world called `name` was explored, if they are those of a safeguard's
+/// The sizes with which the scenario called `name` was explored, if they are those of a safeguard's
 /// scenario.
 pub fn sizes_in(family: &Family, configuration: &Configuration, name: &str) -> Vec<Setting> {
     let mut entries = scenarios(family, configuration);
@@ -64,16 +64,16 @@ pub fn sizes_in(family: &Family, configuration: &Configuration, name: &str) -> V
     entry.map_or_else(Vec::new, |entry| sizes(entry, configuration))
 }
 
-/// The worlds in which the missing safeguards of `configuration` matter to `properties`.
+/// The scenarios in which the missing safeguards of `configuration` matter to `properties`.
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub(crate) fn worlds(
-    family: &Family,
+pub(crate) fn attempts(
+    protocol: &AnyProtocol,
     configuration: &Configuration,
     properties: &[&'static str],
 ) -> Result<Vec<Attempt>, Failure> {
-    let mut worlds = Vec::new();
+    let mut cases = Vec::new();
     for entry in scenarios(family, configuration) {
         let sizes = sizes(entry, configuration).into_iter();
         let mut like_it = configuration.clone();
@@ -91,10 +91,10 @@ pub(crate) fn worlds(
                 environment.suspecting = Environment::CALM.suspecting;
             }
         }
-        worlds.extend(like_it.tried(&ways)?);
+        cases.extend(like_it.tried(&ways)?);
         if like_it != *configuration {
-            worlds.extend(configuration.tried(&ways)?);
+            cases.extend(configuration.tried(&ways)?);
         }
     }
-    Ok(worlds)
+    Ok(cases)
 }

@@ -44,7 +44,7 @@ impl Search {
 
     /// Lets it run for `time`. If it has not ended by then, it is paused and returned as the error.
     /// One with a violation ends instead: only its result has the trace, and the violation spares
-    /// other worlds.
+    /// other scenarios.
     pub(super) fn turn(mut self, time: Duration) -> Result<Exploration, Self> {
         let begun = Instant::now();
         self.handle.set_paused(false);

@@ -152,7 +152,7 @@ fn endangers(lemma: &str, name: &str, family: &str) -> bool {
         .any(|it| it == lemma)
 }
 
-/// The smallest world in which `entry` violates its property `index`.
+/// The smallest scenario in which `entry` violates its property `index`.
 fn smallest(entry: &AnyScenario, index: usize) -> Option<Workload> {
     let (statement, _) = entry.claims[index];
     // What comes true in the end depends on faults and repetitions that its trace does not show.

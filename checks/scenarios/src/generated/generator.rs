@@ -253,7 +253,7 @@ impl Generator {
         all
     }
 
-    fn world(&self, set: Set) -> Result<(Erased, Setup), String> {
+    fn scenario(&self, set: Set) -> Result<(Erased, Setup), String> {
         if !self.features.fit(set) {
             return Err(format!("some of {} exclude each other", self.features.spelt(set)));
         }
@@ -291,7 +291,7 @@ impl Generator {
         runs: u64,
         memos: &mut Memos,
     ) -> Result<Trial, String> {
-        let (protocol, setup) = self.world(set)?;
+        let (protocol, setup) = self.scenario(set)?;
         let mut cluster = |protocol| {
             let Setup { environment, clients, .. } = setup;
             let (properties, stop) = (Vec::new(), Arc::default());
@@ -324,7 +324,7 @@ impl Generator {
     }
 
     pub(super) fn guarantees(&self, set: Set) -> Result<GuaranteeSet, String> {
-        let (protocol, setup) = self.world(set)?;
+        let (protocol, setup) = self.scenario(set)?;
         let conditions = Conditions::of(setup.environment, setup.clients);
         let made =
             self.definition.guarantees.iter().map(|guarantee| {
@@ -346,7 +346,7 @@ impl Generator {
     }
 
     pub(super) fn entry(&self, set: Set, trial: &Trial, tier: Tier) -> Result<AnyScenario, String> {
-        let (protocol, Setup { environment, clients, .. }) = self.world(set)?;
+        let (protocol, Setup { environment, clients, .. }) = self.scenario(set)?;
         let (workload, conditions) =
             (Workload { environment, clients }, Conditions::of(environment, clients));
         let judged = if self.features.has(set, Event::Everything) {

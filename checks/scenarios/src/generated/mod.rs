@@ -1,4 +1,4 @@
-//! Generated scenarios (*worlds* in the code). They are small scenarios that combine a few
+//! Generated scenarios (*scenarios* in the code). They are small scenarios that combine a few
 //! features, within the checked designs of a protocol.
 //!
 //! A *feature* is either a value of a setting or an event. An event is a fault, a kind of request,
@@ -70,14 +70,16 @@ pub struct Plan {
     pub coverage: Coverage,
     of: Generated,
     tier: Tier,
-    worlds: Vec<Chosen>,
+    scenarios: Vec<Chosen>,
 }
 
 impl Plan {
     /// Builds the scenarios one at a time, because the thorough tier has too many to keep in
     /// memory.
-    pub fn worlds(&self) -> impl Iterator<Item = AnyScenario> {
-        self.worlds.iter().filter_map(|it| self.of.0.entry(it.features, &it.trial, self.tier).ok())
+    pub fn scenarios(&self) -> impl Iterator<Item = AnyScenario> {
+        self.scenarios
+            .iter()
+            .filter_map(|it| self.of.0.entry(it.features, &it.trial, self.tier).ok())
     }
 
     /// The coverage without the scenarios called `dropped`. The combinations that were counted for
@@ -88,8 +90,11 @@ impl Plan {
         let sets =
             dropped.iter().filter_map(|name| features.read(name.split_once(SEPARATOR)?.1).ok());
         let (sets, mut coverage) = (BTreeSet::from_iter(sets), self.coverage.clone());
-        for world in self.worlds.iter().filter(|it| sets.contains(&it.features)) {
-            world.covers.iter().for_each(|combination| coverage.withdraw(*combination, features));
+        for scenario in self.scenarios.iter().filter(|it| sets.contains(&it.features)) {
+            scenario
+                .covers
+                .iter()
+                .for_each(|combination| coverage.withdraw(*combination, features));
         }
         coverage
     }
@@ -110,8 +115,8 @@ impl Generated {
     /// thorough one. The same handlers always give the same plan.
     #[must_use]
     pub fn plan(&self, tier: Tier) -> Plan {
-        let (worlds, coverage) = plan::plan(&self.0, tier);
-        Plan { coverage, of: self.clone(), tier, worlds }
+        let (scenarios, coverage) = plan::plan(&self.0, tier);
+        Plan { coverage, of: self.clone(), tier, scenarios }
     }
 
     /// The scenarios of the first random runs. They are too large to exhaust.
@@ -139,7 +144,7 @@ impl Generated {
     ///
     /// # Errors
     /// If there is no such feature, or no checked design has the features together.
-    pub fn world(&self, features: &str) -> Result<AnyScenario, Failure> {
+    pub fn scenario(&self, features: &str) -> Result<AnyScenario, Failure> {
         if let Some(seed) = random::seed(features) {
             return Ok(self.drawn(seed?, Judging::Guaranteed));
         }

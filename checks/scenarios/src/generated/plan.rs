@@ -88,15 +88,15 @@ pub(super) fn plan(generator: &Generator, tier: Tier) -> (Vec<Chosen>, Coverage)
     match tier {
         Tier::Quick => Planner::new(generator, &PAIRS).plan(|_| true),
         Tier::Thorough => {
-            let (mut worlds, _) =
+            let (mut scenarios, _) =
                 Planner::new(generator, &LARGE_PAIRS).plan(|weight| weight > PAIRS.heaviest);
             let (of_triples, coverage) = Planner::new(generator, &TRIPLES).plan(|_| true);
             let known: BTreeSet<_> = of_triples.iter().map(|it| it.features).collect();
-            worlds.retain(|it| !known.contains(&it.features));
+            scenarios.retain(|it| !known.contains(&it.features));
             // The coverage of this tier counts triples only.
-            worlds.iter_mut().for_each(|it| it.covers.clear());
-            worlds.extend(of_triples);
-            (worlds, coverage)
+            scenarios.iter_mut().for_each(|it| it.covers.clear());
+            scenarios.extend(of_triples);
+            (scenarios, coverage)
         }
     }
 }
@@ -120,9 +120,9 @@ struct Planner<'a> {
     /// The trials so far, with their number of runs.
     tried: BTreeSet<(Set, u64)>,
     memos: Memos,
-    /// For each chosen set of features, its index in `worlds`.
+    /// For each chosen set of features, its index in `scenarios`.
     kept: BTreeMap<Set, usize>,
-    worlds: Vec<Chosen>,
+    scenarios: Vec<Chosen>,
     covered: BTreeSet<Set>,
     acted: Set,
     idle: Vec<Set>,
@@ -150,7 +150,7 @@ impl<'a> Planner<'a> {
             tried: BTreeSet::new(),
             memos: Memos::default(),
             kept: BTreeMap::new(),
-            worlds: Vec::new(),
+            scenarios: Vec::new(),
             covered: BTreeSet::new(),
             acted: Set::EMPTY,
             idle: Vec::new(),
@@ -179,7 +179,7 @@ impl<'a> Planner<'a> {
         let is_heavy =
             |at: &usize| features.weight(self.smallest(Set::of(*at))) > self.limits.heaviest;
         let heavy: Set = self.all.filter(is_heavy).collect();
-        let Self { worlds, mut coverage, all, acted, idle, too_large, covered, .. } = self;
+        let Self { scenarios, mut coverage, all, acted, idle, too_large, covered, .. } = self;
         let left = |sets: Vec<Set>| -> Vec<_> {
             sets.into_iter()
                 .filter(|it| !covered.contains(it))
@@ -195,7 +195,7 @@ impl<'a> Planner<'a> {
             let never_acting = all.difference(acted).difference(heavy);
             coverage.never_acting = never_acting.map(|at| features.all()[at].name).collect();
         }
-        (worlds, coverage)
+        (scenarios, coverage)
     }
 
     /// For each setting without declared needs, finds the lightest event that makes it take effect,
@@ -242,9 +242,9 @@ impl<'a> Planner<'a> {
         self.guarantees_in(self.with_needs(set))
     }
 
-    fn guarantees_in(&mut self, world: Set) -> Option<GuaranteeSet> {
+    fn guarantees_in(&mut self, scenario: Set) -> Option<GuaranteeSet> {
         let generator = self.generator;
-        *self.guarantees.entry(world).or_insert_with(|| generator.guarantees(world).ok())
+        *self.guarantees.entry(scenario).or_insert_with(|| generator.guarantees(scenario).ok())
     }
 
     fn open(&mut self, combination: Set) {
@@ -284,9 +284,9 @@ impl<'a> Planner<'a> {
             return self.close(combination);
         }
         let filled = self.filled(smallest, combination.is_subset(self.events));
-        for (world, runs) in [(filled, HASTY), (smallest, PATIENT)] {
-            if self.is_open(combination) && self.tried.insert((world, runs)) {
-                self.keep_if_covering(world, runs, combination);
+        for (scenario, runs) in [(filled, HASTY), (smallest, PATIENT)] {
+            if self.is_open(combination) && self.tried.insert((scenario, runs)) {
+                self.keep_if_covering(scenario, runs, combination);
             }
         }
         if self.is_open(combination) {
@@ -295,15 +295,15 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Adds to `world` the features that complete the most uncovered combinations without weakening
-    /// its guarantees.
-    fn filled(&mut self, mut world: Set, only_events: bool) -> Set {
-        let made = self.guarantees_in(world);
-        let heaviest = self.limits.filled.max(self.features.weight(world));
-        let mut candidates = if only_events { self.events } else { self.all }.difference(world);
-        while world.len() < MOST_FEATURES {
+    /// Adds to `scenario` the features that complete the most uncovered combinations without
+    /// weakening its guarantees.
+    fn filled(&mut self, mut scenario: Set, only_events: bool) -> Set {
+        let made = self.guarantees_in(scenario);
+        let heaviest = self.limits.filled.max(self.features.weight(scenario));
+        let mut candidates = if only_events { self.events } else { self.all }.difference(scenario);
+        while scenario.len() < MOST_FEATURES {
             let mut gains = vec![0; self.needs.len()];
-            for part in world.subsets(self.limits.strength - 1) {
+            for part in scenario.subsets(self.limits.strength - 1) {
                 let completing = self.open.get(&part).copied().unwrap_or_default();
                 completing.intersection(candidates).for_each(|at| gains[at] += 1);
             }
@@ -312,14 +312,14 @@ impl<'a> Planner<'a> {
             let mut larger = None;
             for at in best {
                 candidates = candidates.difference(Set::of(at));
-                let grown = self.features.in_a_design(world.union(self.needed(Set::of(at))));
+                let grown = self.features.in_a_design(scenario.union(self.needed(Set::of(at))));
                 let is_made = |guarantees: Option<GuaranteeSet>| {
                     guarantees.zip(made).is_some_and(|(it, made)| made & !it == 0)
                 };
                 if self.features.weight(grown) <= heaviest
-                    && grown.difference(world).intersection(self.impairing) == Set::EMPTY
+                    && grown.difference(scenario).intersection(self.impairing) == Set::EMPTY
                     && grown.intersection(self.events).len()
-                        <= MOST_EVENTS.max(world.intersection(self.events).len())
+                        <= MOST_EVENTS.max(scenario.intersection(self.events).len())
                     && self.features.fit(grown)
                     && is_made(self.guarantees_of(Set::of(at)))
                     && is_made(self.guarantees_in(grown))
@@ -329,23 +329,23 @@ impl<'a> Planner<'a> {
                 }
             }
             let Some(larger) = larger else { break };
-            (world, candidates) = (larger, candidates.difference(larger));
+            (scenario, candidates) = (larger, candidates.difference(larger));
         }
-        world
+        scenario
     }
 
-    /// Keeps `world` if it covers `wanted`.
-    fn keep_if_covering(&mut self, world: Set, runs: u64, wanted: Set) {
-        let Some(made) = self.guarantees_in(world) else { return };
-        let Ok(trial) = self.generator.trial(world, runs, &mut self.memos) else { return };
+    /// Keeps `scenario` if it covers `wanted`.
+    fn keep_if_covering(&mut self, scenario: Set, runs: u64, wanted: Set) {
+        let Some(made) = self.guarantees_in(scenario) else { return };
+        let Ok(trial) = self.generator.trial(scenario, runs, &mut self.memos) else { return };
         if !trial.acted.iter().any(|acted| wanted.is_subset(*acted)) {
             return;
         }
         let mut covers = Vec::new();
         for acted in &trial.acted {
             self.acted = self.acted.union(*acted);
-            let settings = world.difference(self.events).difference(self.lean);
-            let impairing = world.intersection(self.impairing);
+            let settings = scenario.difference(self.events).difference(self.lean);
+            let impairing = scenario.intersection(self.impairing);
             for combination in acted.difference(self.lean).subsets(self.limits.strength) {
                 let masks = if combination.is_subset(self.events) {
                     settings.union(impairing)
@@ -363,10 +363,10 @@ impl<'a> Planner<'a> {
                 }
             }
         }
-        let at = *self.kept.entry(world).or_insert_with(|| {
-            self.worlds.push(Chosen { features: world, trial, covers: Vec::new() });
-            self.worlds.len() - 1
+        let at = *self.kept.entry(scenario).or_insert_with(|| {
+            self.scenarios.push(Chosen { features: scenario, trial, covers: Vec::new() });
+            self.scenarios.len() - 1
         });
-        self.worlds[at].covers.extend(covers);
+        self.scenarios[at].covers.extend(covers);
     }
 }

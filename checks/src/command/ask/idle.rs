@@ -25,22 +25,22 @@ const SIZES: [&str; 5] = ["replicas", "members", "n", "w", "r"];
 type Fault = (&'static str, fn(&mut Environment));
 
 const FAULTS: &[Fault] = &[
-    ("suspicions", |world| world.faults.suspicions = 0),
-    ("crashes", |world| world.faults.crashes = 0),
-    ("unclean-crashes", |world| world.faults.unclean_crashes = 0),
-    ("amnesias", |world| world.faults.amnesias = 0),
-    ("forgets", |world| world.faults.forgets = 0),
-    ("permanent-crashes", |world| world.faults.permanent_crashes = 0),
-    ("retries", |world| world.faults.retries = 0),
-    ("give-ups", |world| world.faults.give_ups = 0),
-    ("repeats", |world| world.faults.repeats = 0),
-    ("losses", |world| world.faults.losses = 0),
-    ("ticks", |world| world.faults.ticks = 0),
-    ("clock-jumps", |world| world.faults.clock_jumps = 0),
-    ("clock-skew", |world| world.clock_skew = 0),
+    ("suspicions", |environment| environment.faults.suspicions = 0),
+    ("crashes", |environment| environment.faults.crashes = 0),
+    ("unclean-crashes", |environment| environment.faults.unclean_crashes = 0),
+    ("amnesias", |environment| environment.faults.amnesias = 0),
+    ("forgets", |environment| environment.faults.forgets = 0),
+    ("permanent-crashes", |environment| environment.faults.permanent_crashes = 0),
+    ("retries", |environment| environment.faults.retries = 0),
+    ("give-ups", |environment| environment.faults.give_ups = 0),
+    ("repeats", |environment| environment.faults.repeats = 0),
+    ("losses", |environment| environment.faults.losses = 0),
+    ("ticks", |environment| environment.faults.ticks = 0),
+    ("clock-jumps", |environment| environment.faults.clock_jumps = 0),
+    ("clock-skew", |environment| environment.clock_skew = 0),
 ];
 
-/// The settings and faults that were chosen and made no difference in any world, each with a
+/// The settings and faults that were chosen and made no difference in any scenario, each with a
 /// scenario where it does.
 pub(super) fn told(
     family: &Family,
@@ -87,17 +87,18 @@ fn elsewhere(family: &Family, configuration: &Configuration, setting: &Setting) 
     Some(format!("It matters{with}: {} explain {}", program(), nearest.name))
 }
 
-/// The faults that were asked for but that change no exhausted world of `decision`, such as clock
-/// skew where no replica reads a clock.
+/// The faults that were asked for but that change no exhausted scenario of `decision`, such as
+/// clock skew where no replica reads a clock.
 fn idle_faults(configuration: &Configuration, decision: &Decision, memory: u64) -> Vec<Setting> {
     let supervisor = Supervisor::new(memory);
     let idle = FAULTS.iter().filter_map(|(name, remove)| {
         let mut asked = configuration.limits().iter();
         let fault = asked.find(|limit| limit.flag == *name && limit.value != "0")?;
-        let acts = in_any_world(decision, &|workload, left| {
+        let acts = in_any_scenario(decision, &|workload, left| {
             let mut without = workload.environment;
             remove(&mut without);
-            let reached = |world| reached(configuration, workload, world, &supervisor, left);
+            let reached =
+                |environment| reached(configuration, workload, environment, &supervisor, left);
             without != workload.environment && reached(without) != reached(workload.environment)
         });
         (!acts).then(|| fault.clone())
@@ -105,20 +106,20 @@ fn idle_faults(configuration: &Configuration, decision: &Decision, memory: u64) 
     idle.collect()
 }
 
-/// Whether a change `differs` in any of the worlds that were searched to their end, the smallest
+/// Whether a change `differs` in any of the scenarios that were searched to their end, the smallest
 /// first. Each comparison is given the time that is left.
-fn in_any_world(decision: &Decision, differs: &dyn Fn(&Attempt, Duration) -> bool) -> bool {
-    let mut worlds: Vec<_> = decision.found().collect();
-    worlds.retain(|(_, judgement)| matches!(judgement.exploration.end, End::Exhausted));
-    worlds.sort_by_key(|(_, judgement)| judgement.exploration.states);
+fn in_any_scenario(decision: &Decision, differs: &dyn Fn(&Attempt, Duration) -> bool) -> bool {
+    let mut environments: Vec<_> = decision.found().collect();
+    environments.retain(|(_, judgement)| matches!(judgement.exploration.end, End::Exhausted));
+    environments.sort_by_key(|(_, judgement)| judgement.exploration.states);
     let begun = Instant::now();
-    worlds.iter().any(|(workload, _)| {
+    environments.iter().any(|(workload, _)| {
         let left = TIME.saturating_sub(begun.elapsed());
         !left.is_zero() && differs(workload, left)
     })
 }
 
-/// The settings whose other values change no exhausted world of `decision`. The other values are
+/// The settings whose other values change no exhausted scenario of `decision`. The other values are
 /// the default and those that the table's scenarios use.
 fn idle_settings(
     family: &Family,
@@ -129,7 +130,7 @@ fn idle_settings(
     let supervisor = Supervisor::new(memory);
     let acts = |others: &[Configuration]| {
         others.is_empty()
-            || in_any_world(decision, &|workload, left| {
+            || in_any_scenario(decision, &|workload, left| {
                 let reached = |of| reached(of, workload, workload.environment, &supervisor, left);
                 let usual = reached(configuration);
                 others.iter().any(|other| reached(other) != usual)

@@ -172,17 +172,17 @@ pub fn judge(
         reads_first && (is_guarantee || name == DURABILITY)
     };
     let outcome = |(name, is_violated)| {
-        let is_part = |world: &Attempt| {
-            // Requests that a world lacks may be those that mend the end: reads repair replicas.
-            let ends_alike = !is_about_the_end(entry, name) || world.clients == entry.clients;
-            ends_alike && is_within(world.workload(), entry.workload())
+        let is_part = |scenario: &Attempt| {
+            // Requests that a scenario lacks may be those that mend the end: reads repair replicas.
+            let ends_alike = !is_about_the_end(entry, name) || scenario.clients == entry.clients;
+            ends_alike && is_within(scenario.workload(), entry.workload())
         };
         let outcome = match (is_violated, decision.violated_in(name)) {
             (true, Some(_)) => Outcome::Found,
             (true, None) if !is_yes(&decision, name) || is_excluded(name) => Outcome::Open,
             (true, None) if !is_over(entry, name) => Outcome::NotRepeated,
             (true, None) => Outcome::FalseAllClear,
-            (false, Some(world)) if is_part(world) => Outcome::FalseAlarm,
+            (false, Some(scenario)) if is_part(scenario) => Outcome::FalseAlarm,
             (false, _) => Outcome::Kept,
         };
         (name, outcome)

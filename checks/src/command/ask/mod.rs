@@ -49,7 +49,7 @@ const ONLY_SMALL: &str = "With --only-small, no known way to break a guarantee w
 const ENLARGED: &str =
     "This was explored with more --ticks, because with fewer no request completes.";
 
-/// Time limit for finding what to change, and the same where only the smallest worlds are asked
+/// Time limit for finding what to change, and the same where only the smallest scenarios are asked
 /// about.
 const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
 const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_secs(2);

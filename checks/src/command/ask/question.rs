@@ -107,7 +107,7 @@ impl<'a> Question<'a> {
         Ok(decision)
     }
 
-    /// The question about `properties` in the smallest worlds.
+    /// The question about `properties` in the smallest scenarios.
     fn small(
         &self,
         configuration: &Configuration,
@@ -115,8 +115,9 @@ impl<'a> Question<'a> {
     ) -> Result<Decision, Failure> {
         let invariants = self.family.invariants.iter().map(|it| it.name);
         let invariants = Vec::from_iter(invariants.filter(|it| properties.contains(it)));
-        let worlds = [configuration.small_worlds()?, configuration.own_worlds(&invariants)?];
-        Ok(Decision::of(worlds.concat(), properties))
+        let scenarios =
+            [configuration.small_scenarios()?, configuration.own_scenarios(&invariants)?];
+        Ok(Decision::of(scenarios.concat(), properties))
     }
 }
 

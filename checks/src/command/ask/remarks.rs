@@ -43,9 +43,9 @@ pub(super) fn single_deliveries(configuration: &Configuration) -> Option<&'stati
     )
 }
 
-/// What the counterexample `trace` of `world` needs that no trial of the table of designs has.
-pub(super) fn beyond_the_table(world: &Attempt, trace: &Trace) -> Option<String> {
-    let Workload { environment, clients } = world.cluster.shrunk(&trace.path)?.workload();
+/// What the counterexample `trace` of `scenario` needs that no trial of the table of designs has.
+pub(super) fn beyond_the_table(scenario: &Attempt, trace: &Trace) -> Option<String> {
+    let Workload { environment, clients } = scenario.cluster.shrunk(&trace.path)?.workload();
     let extra = |count: fn(FaultBudget) -> u8| {
         let most = TRIALS.iter().map(|it| count(it.workload.environment.faults)).max().unwrap_or(0);
         Some(count(environment.faults)).filter(|it| *it > most).unwrap_or(0)

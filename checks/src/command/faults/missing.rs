@@ -12,7 +12,7 @@ use crate::catalog::Setting;
 use crate::catalog::families;
 use crate::command::faults::nearby::{Broken, Nearby};
 use crate::command::faults::package::Mutant;
-use crate::command::simulate::worlds;
+use crate::command::simulate::scenarios;
 use crate::error::Failure;
 use crate::explore::cores;
 use crate::mutation::written::about;
@@ -39,21 +39,21 @@ pub(super) struct Questions {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Place {
     configuration: usize,
-    world: usize,
+    scenario: usize,
     property: String,
 }
 
 impl Place {
     fn told(&self) -> String {
-        format!("{}/{}/{}", self.configuration, self.world, self.property)
+        format!("{}/{}/{}", self.configuration, self.scenario, self.property)
     }
 
     pub(super) fn read(text: &str) -> Result<Self, String> {
         let mut parts = text.splitn(3, '/');
         let mut next = || parts.next().ok_or_else(|| format!("{text} is no place"));
         let number = |text: &str| text.parse().map_err(|_| format!("{text} is no number"));
-        let (configuration, world) = (number(next()?)?, number(next()?)?);
-        Ok(Self { configuration, world, property: next()?.to_owned() })
+        let (configuration, scenario) = (number(next()?)?, number(next()?)?);
+        Ok(Self { configuration, scenario, property: next()?.to_owned() })
     }
 }
 
@@ -62,17 +62,18 @@ impl Place {
 pub(super) fn seek(name: &str, known: &[Place], out: &mut dyn Write) -> Result<(), Failure> {
     for (configuration, nearby) in Nearby::each(&families())?.iter().enumerate() {
         let here = known.iter().filter(|place| place.configuration == configuration);
-        let mut known: Vec<_> = here.map(|place| (place.world, place.property.clone())).collect();
+        let mut known: Vec<_> =
+            here.map(|place| (place.scenario, place.property.clone())).collect();
         while let Some(broken) = nearby.broken(&known) {
-            let Broken { world, property, .. } = broken;
+            let Broken { scenario: case, property, .. } = broken;
             let property = property.to_owned();
             if let Some(scenario) = nearby.scenario(name, &broken) {
-                let place = Place { configuration, world, property };
+                let place = Place { configuration, scenario: case, property };
                 writeln!(out, "{}\n{scenario}", place.told())?;
                 return Ok(());
             }
             // Too large for a scenario.
-            known.push((world, property));
+            known.push((case, property));
         }
     }
     Ok(())
@@ -119,7 +120,7 @@ impl Questions {
             let Some((place, scenario)) = told.split_once('\n') else { return Ok(None) };
             let place = Place::read(place)?;
             let nearby = self.nearby.get(place.configuration);
-            if nearby.is_some_and(|nearby| !nearby.violates(place.world, &place.property)) {
+            if nearby.is_some_and(|nearby| !nearby.violates(place.scenario, &place.property)) {
                 return Ok(Some(without_the_fault(scenario)));
             }
             self.violated.push(place);
@@ -157,10 +158,10 @@ impl Questions {
 
 /// The properties that random walks through the clusters of a configuration do not violate.
 fn kept_without_a_fault(words: &[String]) -> Result<Vec<&'static str>, String> {
-    let worlds = worlds(&families(), words).map_err(|failure| failure.to_string())?;
+    let scenarios = scenarios(&families(), words).map_err(|failure| failure.to_string())?;
     let gait = Gait { steps: STEPS.into(), seed: 0, threads: cores() as u64 };
-    let walks = walk_each(&worlds, gait, WALKS, |_| true, EVERYWHERE);
-    let judged = worlds.iter().flat_map(|world| world.statements());
+    let walks = walk_each(&scenarios, gait, WALKS, |_| true, EVERYWHERE);
+    let judged = scenarios.iter().flat_map(|scenario| scenario.statements());
     let can_break = judged.filter(|one| one.kind.is_safety());
     let names: BTreeSet<_> = can_break.map(|one| one.name).collect();
     Ok(names.into_iter().filter(|name| !walks.found.contains_key(name)).collect())

@@ -64,13 +64,13 @@ const ASKED_FOR: [(&str, Count); 5] = [
 /// The variations of the scenarios that share one configuration.
 pub(super) struct Nearby {
     configuration: Configuration,
-    worlds: Vec<Attempt>,
+    scenarios: Vec<Attempt>,
 }
 
 /// A property that a variation violates, or that a panic leaves undecided.
 pub(super) struct Broken {
     /// The index of the variation.
-    pub world: usize,
+    pub scenario: usize,
     pub property: &'static str,
     /// The counterexample, or `None` if a handler panics.
     trace: Option<Trace>,
@@ -106,10 +106,10 @@ impl Nearby {
         let settings = settings.map(|Setting { flag, value }| (*flag, value.clone()));
         let allowed = ASKED_FOR.map(|(flag, count)| (flag, count(&mut faults).to_string()));
         let configuration = family.configured(settings.chain(allowed))?;
-        let mut worlds = configuration.tried(&ways(entries, near(entries, faults)))?;
+        let mut scenarios = configuration.tried(&ways(entries, near(entries, faults)))?;
         let lossy = configuration.with("retries", &FaultBudget::UNLIMITED.to_string());
-        worlds.extend(lossy.and_then(|lossy| lossy.tried(&losses(entries))).unwrap_or_default());
-        Ok(Self { configuration, worlds })
+        scenarios.extend(lossy.and_then(|lossy| lossy.tried(&losses(entries))).unwrap_or_default());
+        Ok(Self { configuration, scenarios })
     }
 
     /// The scenarios of `entries` with one more replica, if that is a setting.
@@ -119,36 +119,36 @@ impl Nearby {
             self.configuration.with("replicas", &(replicas + 1).to_string()).ok()?;
         let same =
             entries.iter().map(|entry| (entry.name, finite(entry.environment), entry.clients));
-        let worlds = configuration.tried(&ways(entries, same.collect())).ok()?;
-        Some(Self { configuration, worlds })
+        let scenarios = configuration.tried(&ways(entries, same.collect())).ok()?;
+        Some(Self { configuration, scenarios })
     }
 
     /// The first violation of a property that is not among `known`, within the limits.
     pub(super) fn broken(&self, known: &[(usize, String)]) -> Option<Broken> {
         let mut unfinished = 0;
-        let is_new = |world: usize, property: &str| {
-            known.iter().all(|(other, name)| (*other, name.as_str()) != (world, property))
+        let is_new = |scenario: usize, property: &str| {
+            known.iter().all(|(other, name)| (*other, name.as_str()) != (scenario, property))
         };
-        (0..self.worlds.len()).find_map(|world| {
+        (0..self.scenarios.len()).find_map(|scenario| {
             (unfinished < MOST_UNFINISHED).then_some(())?;
-            self.explored(world, LIMIT, &mut unfinished, |property| is_new(world, property))
+            self.explored(scenario, LIMIT, &mut unfinished, |property| is_new(scenario, property))
         })
     }
 
-    /// Whether `world` violates `property`, within the limits.
-    pub(super) fn violates(&self, world: usize, property: &str) -> bool {
+    /// Whether `scenario` violates `property`, within the limits.
+    pub(super) fn violates(&self, scenario: usize, property: &str) -> bool {
         let limit = Work { states: 2 * LIMIT.states, ..LIMIT };
-        self.explored(world, limit, &mut 0, |name| name == property).is_some()
+        self.explored(scenario, limit, &mut 0, |name| name == property).is_some()
     }
 
     fn explored(
         &self,
-        world: usize,
+        scenario: usize,
         limit: Work,
         unfinished: &mut usize,
         is_sought: impl Fn(&str) -> bool,
     ) -> Option<Broken> {
-        let case = &self.worlds.get(world)?.scenario;
+        let case = &self.scenarios.get(scenario)?.scenario;
         let judged = case.statements().enumerate();
         let sought = judged.filter(|(_, one)| {
             (one.kind.is_safety() || one.name == ANSWERED) && is_sought(one.name)
@@ -165,7 +165,7 @@ impl Nearby {
         let panics = matches!(found.end, End::Panicked { .. });
         sought.into_iter().find_map(|index| {
             let trace = if panics { None } else { Some(found.traces.get(index)?.clone()?) };
-            Some(Broken { world, property: case.claims[index].0.name, trace })
+            Some(Broken { scenario, property: case.claims[index].0.name, trace })
         })
     }
 
@@ -173,15 +173,15 @@ impl Nearby {
     pub(super) fn scenario(&self, name: &str, broken: &Broken) -> Option<String> {
         let saved = Saved::new(name, &self.configuration);
         let resources = Limits::default().of_a_question();
-        let world = &self.worlds[broken.world];
+        let scenario = &self.scenarios[broken.scenario];
         let is_told = |one: &Statement| one.kind == Kind::Witness || one.name == broken.property;
         match &broken.trace {
             Some(trace) if broken.property != ANSWERED => {
-                saved.smallest(&world.scenario, (broken.property, trace), &resources, is_told)
+                saved.smallest(&scenario.scenario, (broken.property, trace), &resources, is_told)
             }
             // Do not shrink: a correct protocol needs the retransmissions that this trace does not
             // use.
-            Some(_) | None => Some(saved.whole(world, is_told)),
+            Some(_) | None => Some(saved.whole(scenario, is_told)),
         }
     }
 }
@@ -189,30 +189,30 @@ impl Nearby {
 /// The variations of `entries`, those with the fewest requests first. `faults` has the kinds that
 /// may be added.
 fn near(entries: &[&AnyScenario], mut faults: FaultBudget) -> Vec<Variation> {
-    let mut worlds: Vec<Variation> = Vec::new();
+    let mut scenarios: Vec<Variation> = Vec::new();
     for entry in entries {
         let there = finite(entry.environment);
         for count in KINDS {
             let mut more = there.faults;
             if *count(&mut faults) > 0 && *count(&mut more) == 0 {
                 *count(&mut more) = 1;
-                worlds.push((entry.name, Environment { faults: more, ..there }, entry.clients));
+                scenarios.push((entry.name, Environment { faults: more, ..there }, entry.clients));
             }
         }
-        worlds.extend([anywhere, twice].map(|edit| (entry.name, there, edit(entry.clients))));
+        scenarios.extend([anywhere, twice].map(|edit| (entry.name, there, edit(entry.clients))));
     }
     let requests = |clients: &[Client]| clients.iter().map(|client| client.script.len()).sum();
-    worlds.sort_by_key(|(_, environment, clients)| -> (usize, u32) {
+    scenarios.sort_by_key(|(_, environment, clients)| -> (usize, u32) {
         (requests(clients), environment.faults.each().into_iter().map(u32::from).sum())
     });
     if faults.suspicions > 0 {
-        worlds.splice(..0, two_leaders(entries));
+        scenarios.splice(..0, two_leaders(entries));
     }
-    worlds
+    scenarios
 }
 
-/// Pairs each of `worlds` with each safety property that holds in one of `entries`.
-fn ways(entries: &[&AnyScenario], worlds: Vec<Variation>) -> Vec<Way> {
+/// Pairs each of `scenarios` with each safety property that holds in one of `entries`.
+fn ways(entries: &[&AnyScenario], scenarios: Vec<Variation>) -> Vec<Way> {
     let claims = entries.iter().flat_map(|entry| &entry.claims);
     let kept = claims.filter(|(one, verdict)| one.kind.is_safety() && *verdict == Verdict::Holds);
     let mut kept: Vec<_> = kept.map(|(one, _)| one.name).collect();
@@ -225,7 +225,7 @@ fn ways(entries: &[&AnyScenario], worlds: Vec<Variation>) -> Vec<Way> {
             workload: Workload { environment, clients },
         })
     };
-    worlds.into_iter().flat_map(of_generated).collect()
+    scenarios.into_iter().flat_map(of_generated).collect()
 }
 
 /// Liveness variations of `entries`, with one lost message and unlimited retransmissions and

@@ -93,8 +93,8 @@ fn save(
     let broken = Broken { families: &families, policies, faults, guarantee, clients };
     let resources = Limits::default().of_a_question();
     let saved = Saved::new(name, &broken.configuration([0; 3])?);
-    let found = broken.nearest(histories.time(), &resources)?.and_then(|(world, trace)| {
-        saved.smallest(&world.scenario, (guarantee.name(), &trace), &resources, |_| true)
+    let found = broken.nearest(histories.time(), &resources)?.and_then(|(case, trace)| {
+        saved.smallest(&case.scenario, (guarantee.name(), &trace), &resources, |_| true)
     });
     let scenario = found.ok_or_else(|| {
         Failure::Usage(format!(

@@ -57,33 +57,33 @@ impl Broken<'_> {
         let supervisor = Supervisor::new(resources.memory);
         let name = self.guarantee.name();
         let mut left = time;
-        let worlds = FEW.iter().flat_map(|most| self.clients.iter().map(|some| (*most, some)));
-        for (most, clients) in worlds {
-            let world = self.configuration(most)?.recorded(self.guarantee, clients)?;
-            let Some(sought) = world.statements().position(|one| one.name == name) else {
+        let scenarios = FEW.iter().flat_map(|most| self.clients.iter().map(|some| (*most, some)));
+        for (most, clients) in scenarios {
+            let scenario = self.configuration(most)?.recorded(self.guarantee, clients)?;
+            let Some(sought) = scenario.statements().position(|one| one.name == name) else {
                 continue;
             };
             let (nearest, handle) = (Sought::Nearest(vec![sought]), supervisor.watch(left / 2));
-            let mut explored = world.cluster.explore(
+            let mut explored = scenario.cluster.explore(
                 &nearest,
                 SearchOptions::default().threads(resources.threads),
                 &handle,
             );
             if let Some(trace) = explored.traces[sought].take() {
-                return Ok(Some((world, trace)));
+                return Ok(Some((scenario, trace)));
             }
             left = left.saturating_sub(handle.elapsed());
         }
         let [_, clients] = &self.clients;
-        let world = self.configuration(MANY)?.recorded(self.guarantee, clients)?;
+        let scenario = self.configuration(MANY)?.recorded(self.guarantee, clients)?;
         let gait = Gait { steps: STEPS, seed: 0, threads: THREADS };
         let mut walks = walk(
-            std::slice::from_ref(&world.scenario),
+            std::slice::from_ref(&scenario.scenario),
             gait,
             |one| one.name == name,
             EVERYWHERE,
             &supervisor.watch(left),
         );
-        Ok(walks.found.remove(name).map(|violation| (world, violation.trace)))
+        Ok(walks.found.remove(name).map(|violation| (scenario, violation.trace)))
     }
 }

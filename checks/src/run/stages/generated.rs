@@ -1,5 +1,5 @@
-//! Runs the generated scenarios (`worlds` in the code): plans them, explores each one, and shrinks
-//! those that violate a guarantee.
+//! Runs the generated scenarios: plans them, explores each one, and shrinks those that violate a
+//! guarantee.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -27,7 +27,7 @@ pub(crate) struct GeneratedResult {
     pub(crate) family: &'static str,
     pub(crate) tier: Tier,
     pub(crate) coverage: Coverage,
-    pub(crate) worlds: usize,
+    pub(crate) scenarios: usize,
     /// The number of scenarios that were explored completely and passed.
     pub(crate) kept: usize,
     pub(crate) states: usize,
@@ -63,7 +63,7 @@ impl GeneratedResult {
             family,
             tier,
             coverage: Coverage::default(),
-            worlds: 0,
+            scenarios: 0,
             kept: 0,
             states: 0,
             time: Duration::ZERO,
@@ -192,10 +192,11 @@ fn explore_all(
     exploring: &Exploring<'_>,
 ) -> GeneratedResult {
     let mut survey = GeneratedResult::new(family, tier, most_states);
-    let mut worlds = plan.worlds().filter(|world| partition.is_none_or(|it| it.has(world.name)));
+    let mut scenarios =
+        plan.scenarios().filter(|scenario| partition.is_none_or(|it| it.has(scenario.name)));
     let mut told = BTreeSet::new();
     while !exploring.is_over(&survey.failed) {
-        let batch: Vec<_> = worlds.by_ref().take(BATCH).collect();
+        let batch: Vec<_> = scenarios.by_ref().take(BATCH).collect();
         if batch.is_empty() {
             break;
         }
@@ -210,7 +211,7 @@ fn explore_all(
             for (property, _) in entry.claims.iter().filter(|(_, it)| *it == Verdict::Holds) {
                 *survey.claims.entry(property.name).or_default() += 1;
             }
-            survey.worlds += 1;
+            survey.scenarios += 1;
             survey.states += judgement.exploration.states;
             if judgement.status() == Status::Fine {
                 survey.kept += 1;
@@ -231,9 +232,9 @@ fn shrink(failed: &mut [Outcome<'static>], generated: &Generated, exploring: &Ex
             Some((judged.trace.as_ref()?.length(), at, judged.statement.name))
         })
     });
-    let (mut properties, mut worlds) = (BTreeSet::new(), BTreeSet::new());
+    let (mut properties, mut scenarios) = (BTreeSet::new(), BTreeSet::new());
     for (_, at, property) in violations.collect::<BTreeSet<_>>() {
-        if worlds.len() < SHRUNK && properties.insert(property) && worlds.insert(at) {
+        if scenarios.len() < SHRUNK && properties.insert(property) && scenarios.insert(at) {
             while let Some(smaller) =
                 without_a_feature(failed[at].entry, property, generated, exploring)
             {
@@ -243,18 +244,18 @@ fn shrink(failed: &mut [Outcome<'static>], generated: &Generated, exploring: &Ex
     }
 }
 
-/// A scenario with one feature less than `world` that guarantees `property`, and breaks it.
+/// A scenario with one feature less than `scenario` that guarantees `property`, and breaks it.
 fn without_a_feature(
-    world: &AnyScenario,
+    scenario: &AnyScenario,
     property: &str,
     generated: &Generated,
     exploring: &Exploring<'_>,
 ) -> Option<Outcome<'static>> {
-    let features: Vec<_> = world.name.split_once(SEPARATOR)?.1.split_terminator('+').collect();
+    let features: Vec<_> = scenario.name.split_once(SEPARATOR)?.1.split_terminator('+').collect();
     // Settings come last, and are the first to go.
     (0..features.len()).rev().filter(|at| features[*at] != "lean").find_map(|at| {
         let smaller =
-            generated.world(&[&features[..at], &features[at + 1..]].concat().join("+")).ok()?;
+            generated.scenario(&[&features[..at], &features[at + 1..]].concat().join("+")).ok()?;
         let judged = smaller.property(property).ok()?;
         let Outcome { judgement, .. } =
             Exploring { fail_fast: false, deliveries: &Deliveries::default(), ..exploring.clone() }
@@ -268,8 +269,8 @@ fn without_a_feature(
 }
 
 /// Leaks a failed scenario. The leak is bounded, because the process ends after its report.
-fn kept(world: AnyScenario) -> &'static AnyScenario {
-    Box::leak(Box::new(world))
+fn kept(scenario: AnyScenario) -> &'static AnyScenario {
+    Box::leak(Box::new(scenario))
 }
 
 #[cfg(all(test, feature = "home-region"))]

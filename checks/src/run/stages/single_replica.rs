@@ -27,7 +27,7 @@ use crate::walks::{EVERYWHERE, Gait, walk};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SingleReplicaResult {
     pub(crate) family: &'static str,
-    pub(crate) worlds: usize,
+    pub(crate) scenarios: usize,
     /// The scenarios that were explored completely and passed.
     pub(crate) passed: Vec<&'static str>,
     pub(crate) states: usize,
@@ -101,48 +101,52 @@ fn explore(
     partition: Option<Partition>,
     Exploring { limits, deliveries, .. }: &Exploring<'_>,
 ) -> Option<SingleReplicaResult> {
-    let mut worlds = family.single_replica_cases();
-    worlds.retain(|it| tiers.include(it.tier) && partition.is_none_or(|part| part.has(it.name)));
-    let resources = limits.resources(worlds.iter().map(|world| world.tier), false);
+    let mut scenarios = family.single_replica_cases();
+    scenarios.retain(|it| tiers.include(it.tier) && partition.is_none_or(|part| part.has(it.name)));
+    let resources = limits.resources(scenarios.iter().map(|scenario| scenario.tier), false);
     let (supervisor, last) = (Supervisor::new(resources.memory), AtomicUsize::new(usize::MAX));
     let traffic = deliveries.traffic(family.name, Deliverer::SingleReplica);
-    let search = |world: &AnyScenario| {
-        let holding = (0..world.claims.len()).filter(|it| world.claims[*it].1 == Verdict::Holds);
+    let search = |scenario: &AnyScenario| {
+        let holding =
+            (0..scenario.claims.len()).filter(|it| scenario.claims[*it].1 == Verdict::Holds);
         let (sought, handle) =
-            (Sought::Any(holding.collect()), supervisor.watch(limits.time(world.tier)));
-        let traffic = traffic.filter(|_| world.tier == Tier::Quick);
-        world.judgement(world.cluster.explore(
+            (Sought::Any(holding.collect()), supervisor.watch(limits.time(scenario.tier)));
+        let traffic = traffic.filter(|_| scenario.tier == Tier::Quick);
+        scenario.judgement(scenario.cluster.explore(
             &sought,
             SearchOptions::with(Reductions::SymmetryAndLosses).recording(traffic),
             &handle,
         ))
     };
-    let numbered: Vec<_> = worlds.iter().enumerate().collect();
-    let advance = counting(family.name, worlds.len());
-    let explored = on_threads(&numbered, resources.threads, |(at, world)| {
+    let numbered: Vec<_> = scenarios.iter().enumerate().collect();
+    let advance = counting(family.name, scenarios.len());
+    let explored = on_threads(&numbered, resources.threads, |(at, scenario)| {
         advance();
         (*at < last.load(Relaxed)).then(|| {
-            let explored = explore_one(world, search);
-            if explored.iter().any(|(world, it)| ends_the_check(world, it)) {
+            let explored = explore_one(scenario, search);
+            if explored.iter().any(|(scenario, it)| ends_the_check(scenario, it)) {
                 last.fetch_min(*at, Relaxed);
             }
             explored
         })
     });
-    let mut isolated =
-        SingleReplicaResult { family: family.name, worlds: worlds.len(), ..Default::default() };
+    let mut isolated = SingleReplicaResult {
+        family: family.name,
+        scenarios: scenarios.len(),
+        ..Default::default()
+    };
     // Ignore the scenarios that other threads have explored after the one that ended the stage.
     for explored in explored.into_iter().take(last.into_inner().saturating_add(1)).flatten() {
         isolated.explored += 1;
         if explored.iter().all(|(_, it)| it.status() == Status::Fine) {
             isolated.passed.push(explored[0].0.name);
         }
-        for (world, judgement) in explored {
+        for (scenario, judgement) in explored {
             isolated.states += judgement.exploration.states;
             isolated.time += judgement.exploration.time;
             if judgement.status() != Status::Fine {
                 // The leak is bounded, because the process ends after its report.
-                isolated.failed.push(Outcome { entry: Box::leak(Box::new(world)), judgement });
+                isolated.failed.push(Outcome { entry: Box::leak(Box::new(scenario)), judgement });
             }
         }
     }
@@ -161,55 +165,55 @@ fn explore(
             &mut isolated,
         );
     }
-    (isolated.worlds > 0 || isolated.random_steps > 0).then_some(isolated)
+    (isolated.scenarios > 0 || isolated.random_steps > 0).then_some(isolated)
 }
 
-fn ends_the_check(world: &AnyScenario, judgement: &Judgement) -> bool {
-    judgement.truncated().is_some() || has_harm(world, judgement)
+fn ends_the_check(scenario: &AnyScenario, judgement: &Judgement) -> bool {
+    judgement.truncated().is_some() || has_harm(scenario, judgement)
 }
 
-/// Takes `steps` random steps in each of `worlds`, and adds the results to `isolated`. The runs can
-/// fail, but they verify nothing.
+/// Takes `steps` random steps in each of `scenarios`, and adds the results to `isolated`. The runs
+/// can fail, but they verify nothing.
 fn try_at_random(
-    worlds: &[AnyScenario],
+    scenarios: &[AnyScenario],
     steps: u64,
     (supervisor, threads): (&Supervisor, usize),
     isolated: &mut SingleReplicaResult,
 ) {
-    let run = |world: &AnyScenario| {
+    let run = |scenario: &AnyScenario| {
         let handle = supervisor.watch(Duration::MAX);
-        let walked = world.cluster.walk_guided(steps, &handle);
+        let walked = scenario.cluster.walk_guided(steps, &handle);
         let (generated, time) = (Some(walked.steps as usize), handle.elapsed());
-        let nothing = Exploration::partial(vec![None; world.claims.len()]);
-        let mut judgement = world.judgement(Exploration { generated, time, ..nothing });
+        let nothing = Exploration::partial(vec![None; scenario.claims.len()]);
+        let mut judgement = scenario.judgement(Exploration { generated, time, ..nothing });
         harm_of(walked).for_each(|harm| take(&mut judgement, harm));
         judgement
     };
-    for (world, judgement) in
-        on_threads(worlds, threads, |world| explore_one(world, run)).into_iter().flatten()
+    for (scenario, judgement) in
+        on_threads(scenarios, threads, |scenario| explore_one(scenario, run)).into_iter().flatten()
     {
         isolated.random_steps += judgement.exploration.generated.unwrap_or_default();
         isolated.time += judgement.exploration.time;
         if judgement.status() > Status::Truncated {
-            isolated.failed.push(Outcome { entry: Box::leak(Box::new(world)), judgement });
+            isolated.failed.push(Outcome { entry: Box::leak(Box::new(scenario)), judgement });
         }
     }
 }
 
-/// Explores `world`. A search ends at its first violation, so if that is only a postcondition,
+/// Explores `scenario`. A search ends at its first violation, so if that is only a postcondition,
 /// [`AnyScenario::relaxed`] is explored too.
 fn explore_one(
-    world: &AnyScenario,
+    scenario: &AnyScenario,
     search: impl Fn(&AnyScenario) -> Judgement,
 ) -> Vec<(AnyScenario, Judgement)> {
-    let judgement = search(world);
-    let gravity = Difference::gravest(world, &judgement).map(|it| it.gravity);
-    let relaxed = (gravity == Some(Gravity::Check)).then(|| world.relaxed()).flatten();
+    let judgement = search(scenario);
+    let gravity = Difference::gravest(scenario, &judgement).map(|it| it.gravity);
+    let relaxed = (gravity == Some(Gravity::Check)).then(|| scenario.relaxed()).flatten();
     let relaxed = relaxed.map(|relaxed| {
         let judgement = search(&relaxed);
         (relaxed, judgement)
     });
-    [(world.clone(), judgement)].into_iter().chain(relaxed).collect()
+    [(scenario.clone(), judgement)].into_iter().chain(relaxed).collect()
 }
 
 /// Looks for a short run of a whole cluster in which the property of `difference` fails, or in

@@ -51,17 +51,16 @@ impl<P: Subject> Simulation<P> {
 
     /// Lets the callers send requests for `duration`. Their last ones are not answered yet.
     pub(crate) fn keep_calling(&mut self, callers: &mut [Caller], duration: Duration) {
-        self.run_until(duration, |world| {
-            for caller in callers
-                .iter_mut()
-                .filter_map(|it| (it.is_idle(world.now) && it.pace.1 <= world.now).then_some(it))
-            {
-                caller.pace.1 = world.now + caller.pace.0;
+        self.run_until(duration, |simulation| {
+            for caller in callers.iter_mut().filter_map(|it| {
+                (it.is_idle(simulation.now) && it.pace.1 <= simulation.now).then_some(it)
+            }) {
+                caller.pace.1 = simulation.now + caller.pace.0;
                 let (habit, number) = caller.habit;
                 let commands = habit(number, caller.requests);
                 (caller.requests, caller.awaited) = (caller.requests + 1, commands.len());
                 caller.link.send(commands.iter());
-                world.sites[caller.site].poke(caller.link.id);
+                simulation.sites[caller.site].poke(caller.link.id);
             }
             false
         });
@@ -69,7 +68,7 @@ impl<P: Subject> Simulation<P> {
 
     /// Waits until each caller has its last answer, for at most `limit`. Returns whether all have.
     pub(crate) fn stop_calling(&mut self, callers: &mut [Caller], limit: Duration) -> bool {
-        self.run_until(limit, |world| callers.iter_mut().all(|it| it.is_idle(world.now)))
+        self.run_until(limit, |simulation| callers.iter_mut().all(|it| it.is_idle(simulation.now)))
     }
 }
 

@@ -134,7 +134,7 @@ impl<P: Subject> Simulation<P> {
                 coordination,
             )
         };
-        let mut world = Self {
+        let mut simulation = Self {
             plan: plan.clone(),
             sites: (0..count).map(site).collect(),
             random,
@@ -156,21 +156,21 @@ impl<P: Subject> Simulation<P> {
             numbered: 0,
             violation: None,
         };
-        (0..usize::from(count)).for_each(|site| world.start(site));
-        if !world
-            .run_until(STARTED_WITHIN, |world| world.sites.iter().all(|site| site.boot().is_some()))
-        {
-            world.violate("no start: a new cluster does not begin".to_owned());
+        (0..usize::from(count)).for_each(|site| simulation.start(site));
+        if !simulation.run_until(STARTED_WITHIN, |simulation| {
+            simulation.sites.iter().all(|site| site.boot().is_some())
+        }) {
+            simulation.violate("no start: a new cluster does not begin".to_owned());
         }
-        world.began = world.now;
+        simulation.began = simulation.now;
         for (index, (at, _)) in plan.faults.iter().enumerate() {
-            world.after(*at, What::Fault(index));
+            simulation.after(*at, What::Fault(index));
         }
-        (0..plan.clients.len()).for_each(|client| world.after(SPAN, What::Client(client)));
-        (0..plan.sessions.len()).for_each(|session| world.after(SPAN, What::Session(session)));
-        (0..plan.lockers).for_each(|locker| world.after(SPAN, What::Locker(locker)));
-        (0..plan.sharers).for_each(|sharer| world.after(SPAN, What::Sharer(sharer)));
-        world
+        (0..plan.clients.len()).for_each(|client| simulation.after(SPAN, What::Client(client)));
+        (0..plan.sessions.len()).for_each(|session| simulation.after(SPAN, What::Session(session)));
+        (0..plan.lockers).for_each(|locker| simulation.after(SPAN, What::Locker(locker)));
+        (0..plan.sharers).for_each(|sharer| simulation.after(SPAN, What::Sharer(sharer)));
+        simulation
     }
 
     /// Runs until every native client is done, for at most `limit`. Returns whether all are.

@@ -76,7 +76,7 @@ impl Drill {
 
 /// A cluster, and the conditions of its drill.
 pub(super) struct DrilledCluster<P: Subject> {
-    pub(super) world: Simulation<P>,
+    pub(super) simulation: Simulation<P>,
     pub(super) link: Capacity,
     /// The length of the values that cross the narrow link.
     pub(super) length: usize,
@@ -99,29 +99,29 @@ impl<P: Subject> DrilledCluster<P> {
             Drill::TwoCopies => self.put_back_two_copies(),
             Drill::Expiry => self.expire(),
         }?;
-        budgets::steps_are_short(&self.world)?;
-        budgets::idle_is_quiet(&mut self.world, self.members)
+        budgets::steps_are_short(&self.simulation)?;
+        budgets::idle_is_quiet(&mut self.simulation, self.members)
     }
 
     fn burst(&mut self) -> Outcome {
-        self.world.sites[FAR].link.capacity = Some(self.link);
-        let (meter, epoch) = (Meter::start(&self.world), self.world.sites[0].epoch());
+        self.simulation.sites[FAR].link.capacity = Some(self.link);
+        let (meter, epoch) = (Meter::start(&self.simulation), self.simulation.sites[0].epoch());
         let lacked = self.write_a_backlog()?;
         if self.outlives_one {
-            self.world.keep_down(1);
+            self.simulation.keep_down(1);
         }
         self.catch_up(&meter, lacked)?;
-        demand(self.world.sites[0].epoch() == epoch, || "election: after a burst".to_owned())?;
-        self.world.bring_up(1);
+        demand(self.simulation.sites[0].epoch() == epoch, || "election: after a burst".to_owned())?;
+        self.simulation.bring_up(1);
         self.converge()
     }
 
     fn outage(&mut self) -> Outcome {
-        self.world.keep_down(FAR);
+        self.simulation.keep_down(FAR);
         let lacked = self.write_a_backlog()?;
-        self.world.sites[FAR].link.capacity = Some(self.link);
-        let meter = Meter::start(&self.world);
-        self.world.bring_up(FAR);
+        self.simulation.sites[FAR].link.capacity = Some(self.link);
+        let meter = Meter::start(&self.simulation);
+        self.simulation.bring_up(FAR);
         self.catch_up(&meter, lacked)
     }
 
@@ -133,36 +133,36 @@ impl<P: Subject> DrilledCluster<P> {
     }
 
     fn catch_up(&mut self, meter: &Meter, lacked: u64) -> Outcome {
-        let since = self.world.now;
+        let since = self.simulation.now;
         self.converge()?;
-        budgets::catches_up(self.world.now - since, lacked, self.link)?;
-        meter.bytes_follow_work(&self.world, FAR, lacked)
+        budgets::catches_up(self.simulation.now - since, lacked, self.link)?;
+        meter.bytes_follow_work(&self.simulation, FAR, lacked)
     }
 
     fn move_replica(&mut self) -> Outcome {
         self.write(0, "large", LARGE, LONG)?;
         self.converge()?;
-        self.world.settle(Duration::from_secs(1));
-        let meter = Meter::start(&self.world);
+        self.simulation.settle(Duration::from_secs(1));
+        let meter = Meter::start(&self.simulation);
         self.repair(Fault::PutBack { replica: ReplicaId(FAR as u8), after: Duration::ZERO })?;
-        self.world.settle(Duration::from_secs(1));
+        self.simulation.settle(Duration::from_secs(1));
         // Nothing differs, so digests are all that the replica lacks.
         let lacked = (LARGE * LONG / 300) as u64;
-        (0..=FAR).try_for_each(|site| meter.bytes_follow_work(&self.world, site, lacked))
+        (0..=FAR).try_for_each(|site| meter.bytes_follow_work(&self.simulation, site, lacked))
     }
 
     fn replace(&mut self) -> Outcome {
         // Most positions of the log are old and short, and most of its bytes are recent.
         self.write(0, "old", 1_500, 1)?;
         self.write(0, "recent", 4 * self.link.bytes_a_second as usize / LONG, LONG)?;
-        self.world.keep_down(FAR);
-        self.world.sites[FAR].is_gone = true;
-        self.world.sites[NEW].link.capacity = Some(self.link);
-        self.world.settle(Duration::from_secs(3));
-        let (since, members) = (self.world.now, self.members);
+        self.simulation.keep_down(FAR);
+        self.simulation.sites[FAR].is_gone = true;
+        self.simulation.sites[NEW].link.capacity = Some(self.link);
+        self.simulation.settle(Duration::from_secs(3));
+        let (since, members) = (self.simulation.now, self.members);
         let mut desk = Desk::new(members);
         let (lost, new) = (ReplicaId(FAR as u8), ReplicaId(NEW as u8));
-        let failure = desk.execute(&mut self.world, Procedure::Replace { lost, new }, BOUND);
+        let failure = desk.execute(&mut self.simulation, Procedure::Replace { lost, new }, BOUND);
         failure.map_or(Ok(()), |reason| Err(format!("unfinished replace: {reason}")))?;
         self.members = desk.members;
         self.write(0, "last", 1, 1)?;
@@ -172,39 +172,41 @@ impl<P: Subject> DrilledCluster<P> {
 
     fn expire(&mut self) -> Outcome {
         let length = self.length.min(MAX_KEY);
-        let (count, due) = (1_200_000 / length, self.world.now + Duration::from_secs(3));
+        let (count, due) = (1_200_000 / length, self.simulation.now + Duration::from_secs(3));
         let key = |index| format!("expiring-{index:0width$}", width = length - 9);
-        let at = (due + self.world.sites[0].ahead).0 / 1_000_000;
+        let at = (due + self.simulation.sites[0].ahead).0 / 1_000_000;
         let sets: Vec<_> =
             (0..count).map(|index| words(&format!("set {} 1 pxat {at}", key(index)))).collect();
         sets.chunks(50).try_for_each(|sets| self.insist(0, sets).map(drop))?;
-        self.world.settle(due - self.world.now);
-        self.world.sites.iter_mut().for_each(|site| site.link.capacity = Some(self.link));
+        self.simulation.settle(due - self.simulation.now);
+        self.simulation.sites.iter_mut().for_each(|site| site.link.capacity = Some(self.link));
         let scan = [words("dbsize")];
         // The writer adds a few keys of its own.
         while matches!(self.insist(0, &scan)?[..], [Response::Integer(left)] if left > count as i64 / 2)
         {
-            demand(self.world.now < due + BOUND, || "no expiry: most keys are left".to_owned())?;
-            self.world.settle(Duration::from_millis(500));
+            demand(self.simulation.now < due + BOUND, || {
+                "no expiry: most keys are left".to_owned()
+            })?;
+            self.simulation.settle(Duration::from_millis(500));
         }
         self.stop_writer(due)?;
-        self.world.sites.iter_mut().for_each(|site| site.link.capacity = None);
+        self.simulation.sites.iter_mut().for_each(|site| site.link.capacity = None);
         self.write(0, "long", 1, LONG)?;
-        self.world.settle(Duration::from_secs(20));
-        let meter = Meter::start(&self.world);
+        self.simulation.settle(Duration::from_secs(20));
+        let meter = Meter::start(&self.simulation);
         self.insist(0, &[words("set short 1 px 1")])?;
-        self.world.settle(Duration::from_millis(2));
+        self.simulation.settle(Duration::from_millis(2));
         self.insist(0, &[words("mget short long-0")])?;
         self.converge()?;
-        meter.bytes_follow_work(&self.world, 1, 10 * METADATA as u64)
+        meter.bytes_follow_work(&self.simulation, 1, 10 * METADATA as u64)
     }
 
     /// Checks that the steady writer was served throughout, from `since` until now.
     fn stop_writer(&mut self, since: Moment) -> Outcome {
-        let writer = &mut self.world.sessions[0];
+        let writer = &mut self.simulation.sessions[0];
         writer.is_stopped = true;
         writer.served_at.retain(|at| *at >= since);
-        writer.served_at.push(self.world.now);
+        writer.served_at.push(self.simulation.now);
         budgets::writes_go_on(&writer.served_at)
     }
 
@@ -214,7 +216,7 @@ impl<P: Subject> DrilledCluster<P> {
         for _ in 0..3 {
             self.write(0, "churn", KEYS, 100)?;
             self.insist(0, &[words(&format!("del {}", keys.join(" ")))])?;
-            self.world.settle(Duration::from_secs(1));
+            self.simulation.settle(Duration::from_secs(1));
         }
         Ok(())
     }
@@ -222,36 +224,36 @@ impl<P: Subject> DrilledCluster<P> {
     fn stall(&mut self) -> Outcome {
         self.write(0, "long", 1, LONG)?;
         self.converge()?;
-        let unread = self.world.stall(0, &vec![words("get long-0"); 2 * UNREAD / LONG]);
-        self.world.settle(Duration::from_secs(5));
+        let unread = self.simulation.stall(0, &vec![words("get long-0"); 2 * UNREAD / LONG]);
+        self.simulation.settle(Duration::from_secs(5));
         // The response of the last one exceeds the buffer of its own connection.
         let (absent, long) = (" absent".repeat(100), " long-0".repeat(60));
         for command in [format!("exists long-0{absent}"), format!("mget{long}")] {
-            let since = self.world.now;
+            let since = self.simulation.now;
             self.insist(0, &[words(&command)])?;
-            let took = self.world.now - since;
+            let took = self.simulation.now - since;
             demand(took < Duration::from_secs(2), || {
                 format!("starved client: `{command:.20}` takes {took:.1?}")
             })?;
         }
         demand(unread.is_some_and(|it| !it.is_closed()), || "closed: the slow client".to_owned())?;
         // Its pipeline runs to its end, and each read may take a round trip.
-        self.world.settle(Duration::from_secs(15));
+        self.simulation.settle(Duration::from_secs(15));
         Ok(())
     }
 
     fn restore_with_a_wrong_clock(&mut self) -> Outcome {
         let loss = Fault::DiskLoss { replica: ReplicaId(FAR as u8) };
-        self.world.keep_down(FAR);
-        self.world.sites[FAR].ahead = Duration::from_hours(30 * 24);
+        self.simulation.keep_down(FAR);
+        self.simulation.sites[FAR].ahead = Duration::from_hours(30 * 24);
         self.repair(loss)?;
         self.write(FAR, "ahead", 10, 1)?;
         self.converge()?;
         // After a restart of all, no replica remembers the numbers of the others' boots.
-        (0..=FAR).for_each(|site| self.world.keep_down(site));
-        self.world.settle(Duration::from_secs(1));
-        (0..FAR).for_each(|site| self.world.bring_up(site));
-        self.world.sites[FAR].ahead = Duration::ZERO;
+        (0..=FAR).for_each(|site| self.simulation.keep_down(site));
+        self.simulation.settle(Duration::from_secs(1));
+        (0..FAR).for_each(|site| self.simulation.bring_up(site));
+        self.simulation.sites[FAR].ahead = Duration::ZERO;
         self.repair(loss)?;
         self.write(FAR, "in-time", 10, 1)?;
         self.expect(&["ahead", "in-time"], 10)
@@ -259,19 +261,20 @@ impl<P: Subject> DrilledCluster<P> {
 
     fn put_back_two_copies(&mut self) -> Outcome {
         self.converge()?;
-        let copies = [1, FAR].map(|site| (site, self.world.copy(site)));
+        let copies = [1, FAR].map(|site| (site, self.simulation.copy(site)));
         self.write(0, "at-0", 10, 1)?;
         // Replica 1 will reuse the ids of these updates.
         self.write(1, "forgotten-at-1", 10, 1)?;
         self.converge()?;
-        self.world.fail(Fault::Isolate { replica: ReplicaId(0), lasts: Duration::from_secs(5) });
+        self.simulation
+            .fail(Fault::Isolate { replica: ReplicaId(0), lasts: Duration::from_secs(5) });
         for (site, copy) in copies {
-            self.world.lose_disk(site, copy);
+            self.simulation.lose_disk(site, copy);
         }
-        [1, FAR].into_iter().for_each(|site| self.world.bring_up(site));
+        [1, FAR].into_iter().for_each(|site| self.simulation.bring_up(site));
         self.write(1, "at-1", 10, 1)?;
         self.write(FAR, "at-2", 10, 1)?;
-        self.world.settle(Duration::from_secs(10));
+        self.simulation.settle(Duration::from_secs(10));
         self.expect(&["at-0", "forgotten-at-1", "at-1", "at-2"], 10)
     }
 }
@@ -294,7 +297,7 @@ impl<P: Subject> DrilledCluster<P> {
         let at_once = if length < LONG { 50 } else { 4 };
         for commands in commands.chunks(at_once) {
             self.insist(site, commands)?;
-            self.world.settle(CLIENT_PAUSE);
+            self.simulation.settle(CLIENT_PAUSE);
         }
         Ok(())
     }
@@ -304,7 +307,7 @@ impl<P: Subject> DrilledCluster<P> {
     pub(super) fn expect(&mut self, prefixes: &[&str], count: usize) -> Outcome {
         self.converge()?;
         // Regions that read snapshots show a write some heartbeats later.
-        self.world.settle(Duration::from_secs(1));
+        self.simulation.settle(Duration::from_secs(1));
         prefixes.iter().try_for_each(|prefix| {
             let reads: Vec<_> = (0..count).map(|at| words(&format!("get {prefix}-{at}"))).collect();
             let missing = self.insist(0, &reads)?.iter().filter(|it| **it == Response::Nil).count();
@@ -318,28 +321,28 @@ impl<P: Subject> DrilledCluster<P> {
         commands: &[Words],
     ) -> Result<Vec<Response>, String> {
         let is_served = |response: &Response| !matches!(response, Response::Error(_));
-        insist(&mut self.world, ReplicaId(site as u8), commands, is_served)
+        insist(&mut self.simulation, ReplicaId(site as u8), commands, is_served)
             .map_err(|last| format!("no progress: `{}` at {site} gets {last}", commands[0][0]))
     }
 
     pub(super) fn repair(&mut self, fault: Fault) -> Outcome {
-        self.world.fail(fault);
-        let is_ready = self.world.run_until(BOUND, |world| world.repair.is_none());
+        self.simulation.fail(fault);
+        let is_ready = self.simulation.run_until(BOUND, |simulation| simulation.repair.is_none());
         demand(is_ready, || format!("no recovery: {fault}"))
     }
 
     /// Waits until the members that run are ready, and hold the same data.
     pub(super) fn converge(&mut self) -> Outcome {
-        let deadline = self.world.now + BOUND;
+        let deadline = self.simulation.now + BOUND;
         loop {
-            let sites = &self.world.sites;
+            let sites = &self.simulation.sites;
             let running = sites.iter().filter(|it| self.members.contains(it.me) && !it.stays_down);
             let late = running.into_iter().find(|site| !site.is_ready());
             let late = late.map(|site| format!("not ready: {}", site.me));
             match late.or_else(|| differing(sites, self.members)) {
                 None => return Ok(()),
-                Some(reason) if self.world.now > deadline => return Err(reason),
-                Some(_) => self.world.settle(Duration::from_millis(200)),
+                Some(reason) if self.simulation.now > deadline => return Err(reason),
+                Some(_) => self.simulation.settle(Duration::from_millis(200)),
             }
         }
     }

@@ -43,7 +43,7 @@ const OWN_KEYS: Habit = |client, request| {
 const BLIND: Habit = |_, request| vec![words(&format!("set common {request}"))];
 
 struct Load<P: Subject> {
-    world: Simulation<P>,
+    simulation: Simulation<P>,
     /// Those with [`BLIND`] come last.
     callers: Vec<Caller>,
 }
@@ -53,39 +53,40 @@ impl<P: Subject> Load<P> {
         let mut plan = fault_free(0, policy, Duration::from_millis(20));
         plan.distances[1] = (Duration::from_millis(2), Duration::from_millis(3));
         (plan.sharers, plan.limits.log) = (3, 30_000);
-        let mut world = Simulation::new(&plan);
-        world.reference.is_void = !policy.is_as_safe_as_usual();
-        world.settle(Duration::from_secs(2));
+        let mut simulation = Simulation::new(&plan);
+        simulation.reference.is_void = !policy.is_as_safe_as_usual();
+        simulation.settle(Duration::from_secs(2));
         let sites = Vec::from_iter((0..nodes).filter(|it| policy.keeps_data(ReplicaId(*it as u8))));
         let mut callers = Vec::new();
         for &site in &sites {
-            let all = world.callers(site, 6 * CLIENTS, OWN_KEYS).into_iter();
+            let all = simulation.callers(site, 6 * CLIENTS, OWN_KEYS).into_iter();
             callers.extend(all.skip(site * CLIENTS).take(CLIENTS));
         }
-        callers.extend(world.callers(0, 10, BLIND).into_iter().take(2));
-        Self { world, callers }
+        callers.extend(simulation.callers(0, 10, BLIND).into_iter().take(2));
+        Self { simulation, callers }
     }
 
     /// A replica that has given up on another.
     fn impaired(&self) -> Option<&Site<P>> {
-        self.world.sites.iter().find(|site| site.replica().is_some_and(P::has_timed_out))
+        self.simulation.sites.iter().find(|site| site.replica().is_some_and(P::has_timed_out))
     }
 
     /// Goes on for `duration`, in which all has to be well.
     fn stays_healthy(&mut self, duration: Duration) -> Outcome {
-        let epochs = |world: &Simulation<P>| Vec::from_iter(world.sites.iter().map(Site::epoch));
-        let (before, since) = (epochs(&self.world), self.world.now);
+        let epochs =
+            |simulation: &Simulation<P>| Vec::from_iter(simulation.sites.iter().map(Site::epoch));
+        let (before, since) = (epochs(&self.simulation), self.simulation.now);
         self.callers.iter_mut().for_each(|it| it.failures.clear());
-        while self.world.now < since + duration {
-            self.world.keep_calling(&mut self.callers, Duration::from_millis(20));
-            let sites = &self.world.sites;
+        while self.simulation.now < since + duration {
+            self.simulation.keep_calling(&mut self.callers, Duration::from_millis(20));
+            let sites = &self.simulation.sites;
             demand(self.impaired().is_none() && sites.iter().all(Site::is_ready), || {
                 "timeout: a replica has given up on another".to_owned()
             })?;
             let stored = sites.iter().map(Site::stored).max().unwrap_or_default();
             demand(stored <= MOST_STORED, || format!("growing disk: {stored} bytes"))?;
         }
-        demand(epochs(&self.world) == before, || "timeout: there was an election".to_owned())?;
+        demand(epochs(&self.simulation) == before, || "timeout: there was an election".to_owned())?;
         let own = self.callers.len() - 2;
         self.callers.iter().enumerate().try_for_each(|(index, caller)| {
             let mut failures = caller.failures.iter().map(shown);
@@ -101,20 +102,20 @@ impl<P: Subject> Load<P> {
     /// Cuts a replica off until the leader has given up on it.
     fn recovers(&mut self) -> Outcome {
         let lasts = Duration::from_secs(4);
-        self.world.fail(Fault::Pause { replica: ReplicaId(FAR as u8), lasts });
-        self.world.keep_calling(&mut self.callers, lasts);
+        self.simulation.fail(Fault::Pause { replica: ReplicaId(FAR as u8), lasts });
+        self.simulation.keep_calling(&mut self.callers, lasts);
         demand(self.impaired().is_some(), || "no timeout: the fault has no effect".to_owned())?;
-        self.world.keep_calling(&mut self.callers, lasts);
+        self.simulation.keep_calling(&mut self.callers, lasts);
         self.stays_healthy(Duration::from_secs(2))
     }
 
     fn end(mut self, outcome: Outcome) -> Option<String> {
-        let world = &mut self.world;
-        world.run_until(LOAD, Simulation::stop_sharers);
-        if let Err(reason) = outcome.and_then(|()| world.audit_shared_keys(0)) {
-            world.violate(reason);
+        let simulation = &mut self.simulation;
+        simulation.run_until(LOAD, Simulation::stop_sharers);
+        if let Err(reason) = outcome.and_then(|()| simulation.audit_shared_keys(0)) {
+            simulation.violate(reason);
         }
-        world.violation.take()
+        simulation.violation.take()
     }
 }
 

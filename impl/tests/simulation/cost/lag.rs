@@ -22,16 +22,16 @@ const LOAD: Duration = Duration::from_secs(12);
 const AGREED_WITHIN: Duration = Duration::from_secs(2);
 
 fn keeps_up<P: Subject>(policy: P) -> Outcome {
-    let mut world = Simulation::new(&fault_free(0, policy, Duration::ZERO));
-    world.settle(Duration::from_secs(3));
-    world.sites[2].link.capacity = Some(LINK);
+    let mut simulation = Simulation::new(&fault_free(0, policy, Duration::ZERO));
+    simulation.settle(Duration::from_secs(3));
+    simulation.sites[2].link.capacity = Some(LINK);
     let pipeline = |client, request: usize| {
         let write = |key| words(&format!("set k{client}.{key} {request:0400}"));
         (0..10).map(write).collect()
     };
-    let mut callers = world.callers(0, 4, pipeline);
-    world.keep_calling(&mut callers, LOAD);
-    demand(world.stop_calling(&mut callers, AGREED_WITHIN), || "no answer".to_owned())?;
+    let mut callers = simulation.callers(0, 4, pipeline);
+    simulation.keep_calling(&mut callers, LOAD);
+    demand(simulation.stop_calling(&mut callers, AGREED_WITHIN), || "no answer".to_owned())?;
     let (served, failure) = (
         callers.iter().map(|it| it.served_at.len() as u64 * 4_000).sum::<u64>(),
         callers.iter().find_map(|it| it.failures.first()),
@@ -40,11 +40,11 @@ fn keeps_up<P: Subject>(policy: P) -> Outcome {
     demand(4 * served > LINK.bytes_a_second * LOAD.as_secs(), || {
         format!("only {served} bytes were written")
     })?;
-    world.settle(AGREED_WITHIN);
-    world
+    simulation.settle(AGREED_WITHIN);
+    simulation
         .violation
         .take()
-        .or_else(|| differing(&world.sites, ReplicaSet::first(3)))
+        .or_else(|| differing(&simulation.sites, ReplicaSet::first(3)))
         .map_or(Ok(()), Err)
 }
 

@@ -87,12 +87,12 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     let mut plan = fault_free(seed, policy, Duration::from_millis(distance));
     plan.sessions
         .extend(matches!(drill, Drill::Replace | Drill::Expiry).then(|| steady_writer(link)));
-    let (world, members) = (Simulation::new(&plan), policy.members());
-    let mut run = DrilledCluster { world, link, length, outlives_one, members };
+    let (simulation, members) = (Simulation::new(&plan), policy.members());
+    let mut run = DrilledCluster { simulation, link, length, outlives_one, members };
     if let Err(reason) = run.execute(drill) {
-        run.world.violate(reason);
+        run.simulation.violate(reason);
     }
-    let violation = run.world.violation.take()?;
+    let violation = run.simulation.violation.take()?;
     let conditions = format!("{link:?}, {distance} ms each way, values of {length} bytes");
     Some(format!(
         "{}, {violation}\n{drill:?} with {policies:?}, {conditions}\nSEED={seed}",
@@ -165,10 +165,10 @@ fn large_states_reach_a_replica_that_has_been_silent() {
     let mut plan = fault_free(0, policy, Duration::ZERO);
     plan.timers.compare = Duration::from_secs(10);
     let link = Capacity { bytes_a_second: u64::MAX, queue: Duration::ZERO };
-    let (world, members) = (Simulation::new(&plan), policy.members());
-    let mut run = DrilledCluster { world, link, length: LONG, outlives_one: true, members };
+    let (simulation, members) = (Simulation::new(&plan), policy.members());
+    let mut run = DrilledCluster { simulation, link, length: LONG, outlives_one: true, members };
     assert_eq!(run.write(0, "large", 60, LONG).and_then(|()| run.expect(&["large"], 1)), Ok(()));
-    run.world.settle(Duration::from_secs(30));
+    run.simulation.settle(Duration::from_secs(30));
     assert_eq!(run.write(1, "late", 1, 1).and_then(|()| run.expect(&["late"], 1)), Ok(()));
 }
 
@@ -186,8 +186,8 @@ fn a_distant_leaderless_replica_recovers_while_a_client_writes() {
         pause: Duration::from_millis(5),
         ..steady_writer(link)
     });
-    let (world, members) = (Simulation::new(&plan), policy.members());
-    let mut run = DrilledCluster { world, link, length: LONG, outlives_one: true, members };
+    let (simulation, members) = (Simulation::new(&plan), policy.members());
+    let mut run = DrilledCluster { simulation, link, length: LONG, outlives_one: true, members };
     assert_eq!(run.write(0, "page", 3, LONG), Ok(()));
     let moved = Fault::PutBack { replica: ReplicaId(FAR as u8), after: Duration::ZERO };
     assert_eq!(run.repair(moved), Ok(()));

@@ -37,24 +37,25 @@ const READER: Habit = |_, _| vec![words(&format!("get {}", KEYS[1]))];
 
 /// Simulated time jumps to the nodes' next event. In a blocked cluster those are rare, so callers
 /// would miss their turns if time did not also stop for them.
-fn call<P: Subject>(world: &mut Simulation<P>, callers: &mut [Caller], duration: Duration) {
-    let end = world.now + duration;
-    while world.now < end {
-        world.keep_calling(callers, Duration::from_millis(1));
+fn call<P: Subject>(simulation: &mut Simulation<P>, callers: &mut [Caller], duration: Duration) {
+    let end = simulation.now + duration;
+    while simulation.now < end {
+        simulation.keep_calling(callers, Duration::from_millis(1));
     }
 }
 
 fn assert_keeps_its_rate<P: Subject>(policies: &[(&'static str, &'static str)], bystander: Habit) {
     let [usual, during] = [false, true].map(|is_down| {
-        let mut world = Simulation::new(&fault_free(0, deployed::<P>(3, policies), Duration::ZERO));
-        world.settle(Duration::from_secs(3));
+        let mut simulation =
+            Simulation::new(&fault_free(0, deployed::<P>(3, policies), Duration::ZERO));
+        simulation.settle(Duration::from_secs(3));
         if is_down {
-            world.keep_down(DEAD.0.into());
+            simulation.keep_down(DEAD.0.into());
         }
-        let mut callers = world.callers(1, 16, LONG_WRITES);
-        callers.extend(world.callers(1, 1, bystander));
-        call(&mut world, &mut callers, Duration::from_secs(1));
-        assert_eq!(world.violation.take(), None);
+        let mut callers = simulation.callers(1, 16, LONG_WRITES);
+        callers.extend(simulation.callers(1, 1, bystander));
+        call(&mut simulation, &mut callers, Duration::from_secs(1));
+        assert_eq!(simulation.violation.take(), None);
         callers[16].served_at.len()
     });
     assert!(usual > 20 && 2 * during >= usual, "{}: {during} of {usual}", P::PROTOCOL);
@@ -80,14 +81,15 @@ fn a_dead_replica_does_not_hold_up_the_other_protocols() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn blocked_writes_leave_client_ids_for_reads() {
-    let mut world = Simulation::new(&fault_free(0, deployed::<Locking>(3, &[]), Duration::ZERO));
-    world.settle(Duration::from_secs(3));
-    world.keep_down(DEAD.0.into());
-    let mut writers = world.callers(1, 100, |client, _| {
+    let mut simulation =
+        Simulation::new(&fault_free(0, deployed::<Locking>(3, &[]), Duration::ZERO));
+    simulation.settle(Duration::from_secs(3));
+    simulation.keep_down(DEAD.0.into());
+    let mut writers = simulation.callers(1, 100, |client, _| {
         (0..64).map(|it| words(&format!("set w{client}-{it} 1"))).collect()
     });
-    world.keep_calling(&mut writers, Duration::from_millis(50));
-    let mut reader = world.callers(1, 1, READER);
-    call(&mut world, &mut reader, Duration::from_millis(300));
+    simulation.keep_calling(&mut writers, Duration::from_millis(50));
+    let mut reader = simulation.callers(1, 1, READER);
+    call(&mut simulation, &mut reader, Duration::from_millis(300));
     assert!(reader[0].served_at.len() > 5, "{:?}", reader[0].failures);
 }

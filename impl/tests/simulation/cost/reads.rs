@@ -32,17 +32,17 @@ fn assert_few_round_trips<P: Subject>() {
     for design in P::DESIGNS {
         let mut plan = plan(design);
         plan.distances.fill((ROUND_TRIP / 4, ROUND_TRIP / 4));
-        let mut world = Simulation::new(&plan);
-        world.settle(Duration::from_secs(3));
+        let mut simulation = Simulation::new(&plan);
+        simulation.settle(Duration::from_secs(3));
         let pairs = Vec::from_iter((0..500).map(|key| format!("k{key} {key}"))).join(" ");
-        assert_eq!(world.ask(0, &[words(&format!("mset {pairs}"))]), Some(vec![Response::OK]));
-        world.settle(Duration::from_secs(1));
+        assert_eq!(simulation.ask(0, &[words(&format!("mset {pairs}"))]), Some(vec![Response::OK]));
+        simulation.settle(Duration::from_secs(1));
         let reads = Vec::from_iter((0..500).map(|key| words(&format!("get k{key}"))));
         for site in 0..2 {
-            let (began, responses) = (world.now, world.ask(site, &reads));
+            let (began, responses) = (simulation.now, simulation.ask(site, &reads));
             let expected = (0..500).map(|key| Response::bulk(key.to_string()));
             assert!(responses == Some(expected.collect()), "{}", design.name);
-            let took = world.now - began;
+            let took = simulation.now - began;
             assert!(took <= 10 * ROUND_TRIP, "{} at {site}: {took:?}", design.name);
         }
     }
@@ -68,16 +68,16 @@ fn leaderless_reads_never_go_back_while_their_keys_change() {
     };
     let reads = [3, 2, 1, 0].map(|key| words(&format!("get k{key}")));
     for design in Leaderless::DESIGNS.iter().filter(|it| it.settings.read_quorum > 1) {
-        let mut world = Simulation::new(&Plan { lost: 150, ..plan(design) });
-        world.settle(Duration::from_secs(3));
-        let (mut writer, mut seen) = (world.callers(1, 1, rounds), Vec::new());
+        let mut simulation = Simulation::new(&Plan { lost: 150, ..plan(design) });
+        simulation.settle(Duration::from_secs(3));
+        let (mut writer, mut seen) = (simulation.callers(1, 1, rounds), Vec::new());
         for _ in 0..300 {
-            world.keep_calling(&mut writer, Duration::from_millis(3));
+            simulation.keep_calling(&mut writer, Duration::from_millis(3));
             let number = |response| match response {
                 Response::Bulk(text) => String::from_utf8_lossy(&text).parse::<usize>().ok(),
                 _ => None,
             };
-            let responses = world.ask(0, &reads).expect("no node is down");
+            let responses = simulation.ask(0, &reads).expect("no node is down");
             let numbers = Vec::from_iter(responses.into_iter().filter_map(number));
             assert!(numbers.is_sorted(), "{}: {numbers:?}", design.name);
             seen.extend(numbers.first().copied());
@@ -90,17 +90,17 @@ fn leaderless_reads_never_go_back_while_their_keys_change() {
 /// The link takes longer than a deadline for all values together, but not for one.
 #[test]
 fn leaderless_reads_of_long_values_do_not_time_out_behind_each_other() {
-    let mut world = Simulation::new(&plan(&Leaderless::DESIGNS[0]));
-    world.settle(Duration::from_secs(3));
+    let mut simulation = Simulation::new(&plan(&Leaderless::DESIGNS[0]));
+    simulation.settle(Duration::from_secs(3));
     let value = "v".repeat(100_000);
     for key in 0..100 {
         let write = words(&format!("set k{key} {value}"));
-        assert_eq!(world.ask(0, &[write]), Some(vec![Response::OK]));
+        assert_eq!(simulation.ask(0, &[write]), Some(vec![Response::OK]));
     }
-    world.settle(Duration::from_secs(1));
+    simulation.settle(Duration::from_secs(1));
     let queue = Duration::from_millis(100);
-    world.sites[0].link.capacity = Some(Capacity { bytes_a_second: 5_000_000, queue });
+    simulation.sites[0].link.capacity = Some(Capacity { bytes_a_second: 5_000_000, queue });
     let reads = Vec::from_iter((0..100).map(|key| words(&format!("get k{key}"))));
-    let responses = world.ask(0, &reads).expect("they are answered");
+    let responses = simulation.ask(0, &reads).expect("they are answered");
     assert_eq!(responses.iter().filter(|it| **it == Response::bulk(&*value)).count(), 100);
 }

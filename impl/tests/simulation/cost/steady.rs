@@ -100,27 +100,28 @@ fn cluster<P: Subject>() -> Simulation<P> {
     // conflicts on absent keys.
     (plan.slow_syncs, plan.limits.log) =
         (50, if P::PROTOCOL == Certification::PROTOCOL { 16 << 20 } else { 2 << 20 });
-    let mut world = Simulation::new(&plan);
-    world.settle(Duration::from_secs(3));
-    world
+    let mut simulation = Simulation::new(&plan);
+    simulation.settle(Duration::from_secs(3));
+    simulation
 }
 
 /// Returns the requests that succeed in the second period.
 fn run<P: Subject>(load: &Load, site: usize, clients: usize) -> Result<usize, String> {
-    let mut world = cluster::<P>();
+    let mut simulation = cluster::<P>();
     let prepared = Vec::from_iter((0..clients).filter_map(load.prepare));
     for command in &prepared {
-        world.ask(0, &[words(command)]);
+        simulation.ask(0, &[words(command)]);
     }
-    world.settle(Duration::from_secs(1));
-    world.sites.iter_mut().for_each(|site| site.link.capacity = Some(LINK));
-    let mut callers = world.callers(site, clients, load.habit);
+    simulation.settle(Duration::from_secs(1));
+    simulation.sites.iter_mut().for_each(|site| site.link.capacity = Some(LINK));
+    let mut callers = simulation.callers(site, clients, load.habit);
     callers.extend(
-        world.callers(site, 1, |_, request| vec![words(&format!("set lock{request} 1 nx px 200"))]),
+        simulation
+            .callers(site, 1, |_, request| vec![words(&format!("set lock{request} 1 nx px 200"))]),
     );
-    let began = world.now;
-    let [first, second] =
-        [(); 2].map(|()| allocation_counter::measure(|| world.keep_calling(&mut callers, PERIOD)));
+    let began = simulation.now;
+    let [first, second] = [(); 2]
+        .map(|()| allocation_counter::measure(|| simulation.keep_calling(&mut callers, PERIOD)));
     let served = |callers: &[Caller]| {
         callers.iter().flat_map(|it| &it.served_at).filter(|at| **at > began + PERIOD).count()
     };
@@ -130,7 +131,7 @@ fn run<P: Subject>(load: &Load, site: usize, clients: usize) -> Result<usize, St
         format!("starved client: its locks get {:?}", bystander.failures)
     })?;
     let Some([Response::Integer(keys)]) =
-        world.ask(0, &[words("dbsize")]).and_then(|it| <[_; 1]>::try_from(it).ok())
+        simulation.ask(0, &[words("dbsize")]).and_then(|it| <[_; 1]>::try_from(it).ok())
     else {
         return Err("no count of keys".to_owned());
     };
@@ -145,7 +146,7 @@ fn run<P: Subject>(load: &Load, site: usize, clients: usize) -> Result<usize, St
     let mut last = second;
     for _ in 0..if clients == FEW { 3 } else { 0 } {
         if last.bytes_current > allowed as i64 {
-            last = allocation_counter::measure(|| world.keep_calling(&mut callers, PERIOD));
+            last = allocation_counter::measure(|| simulation.keep_calling(&mut callers, PERIOD));
         }
     }
     demand(last.bytes_current <= allowed as i64, || {
@@ -154,24 +155,28 @@ fn run<P: Subject>(load: &Load, site: usize, clients: usize) -> Result<usize, St
             first.bytes_current, last.bytes_current
         )
     })?;
-    demand(world.stop_calling(&mut callers, PERIOD), || {
+    demand(simulation.stop_calling(&mut callers, PERIOD), || {
         "no answer: after the deadline".to_owned()
     })?;
-    backlog_is_gone(&mut world, site, load.habit)?;
-    world.violation.take().map_or(Ok(by_crowd), Err)
+    backlog_is_gone(&mut simulation, site, load.habit)?;
+    simulation.violation.take().map_or(Ok(by_crowd), Err)
 }
 
 /// Checks that nodes forward nothing a second after the clients have stopped, and that another
 /// request is then served promptly.
-fn backlog_is_gone<P: Subject>(world: &mut Simulation<P>, site: usize, habit: Habit) -> Outcome {
-    world.settle(Duration::from_secs(1));
-    let before = world.forwarded;
-    world.settle(Duration::from_millis(200));
-    let (bytes, since) = (world.forwarded - before, world.now);
+fn backlog_is_gone<P: Subject>(
+    simulation: &mut Simulation<P>,
+    site: usize,
+    habit: Habit,
+) -> Outcome {
+    simulation.settle(Duration::from_secs(1));
+    let before = simulation.forwarded;
+    simulation.settle(Duration::from_millis(200));
+    let (bytes, since) = (simulation.forwarded - before, simulation.now);
     demand(bytes < LONG, || format!("backlog: nodes still forward {bytes} bytes in 200 ms"))?;
-    world.ask(site, &habit(0, 0));
-    demand(world.now - since < Duration::from_secs(2), || {
-        format!("backlog: a request takes {:?}", world.now - since)
+    simulation.ask(site, &habit(0, 0));
+    demand(simulation.now - since < Duration::from_secs(2), || {
+        format!("backlog: a request takes {:?}", simulation.now - since)
     })
 }
 
@@ -228,10 +233,10 @@ fn the_work_for_a_request_grows_no_faster_than_its_size() {
         ]
     };
     let work = |line: &String| {
-        let (mut world, commands) =
+        let (mut simulation, commands) =
             (cluster::<SingleLeader>(), Vec::from_iter(line.split(" ; ").map(words)));
         let work = allocation_counter::measure(|| {
-            let responses = world.ask(1, &commands).expect("no node is down");
+            let responses = simulation.ask(1, &commands).expect("no node is down");
             assert!(!responses.iter().any(|it| matches!(it, Response::Error(_))), "{responses:?}");
         });
         work.bytes_total

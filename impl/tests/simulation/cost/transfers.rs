@@ -15,8 +15,9 @@ const STORE: usize = 1_500_000;
 fn cluster<P: Subject>(distance: Duration, length: usize) -> DrilledCluster<P> {
     let policy: P = deployed(3, &[]);
     let link = Capacity { bytes_a_second: u64::MAX, queue: Duration::ZERO };
-    let (world, members) = (Simulation::new(&fault_free(0, policy, distance)), policy.members());
-    DrilledCluster { world, link, length, outlives_one: true, members }
+    let (simulation, members) =
+        (Simulation::new(&fault_free(0, policy, distance)), policy.members());
+    DrilledCluster { simulation, link, length, outlives_one: true, members }
 }
 
 /// Writes of random values, in which a patch finds nothing to reuse.
@@ -31,23 +32,23 @@ fn restore<P: Subject>(length: usize) -> Outcome {
     let (mut run, random) = (cluster::<P>(Duration::ZERO, length), &mut Random::new(1));
     let write = |run: &mut DrilledCluster<P>, sets: &[Words]| {
         sets.chunks(50).try_for_each(|sets| run.insist(0, sets).map(drop))?;
-        run.world.settle(Duration::from_secs(3));
+        run.simulation.settle(Duration::from_secs(3));
         run.converge()
     };
     write(&mut run, &sets(0..STORE / length, length, random))?;
-    let backup = run.world.copy(FAR);
+    let backup = run.simulation.copy(FAR);
     mark_as_copy(&backup.0).expect("the copy does not fail");
     let changes = sets((0..STORE / length).step_by(100), length, random);
     write(&mut run, &changes)?;
-    run.world.lose_disk(FAR, backup);
-    let meter = Meter::start(&run.world);
-    run.world.bring_up(FAR);
+    run.simulation.lose_disk(FAR, backup);
+    let meter = Meter::start(&run.simulation);
+    run.simulation.bring_up(FAR);
     run.converge()?;
     // Beside three times the missing bytes, the manual allows this much for digests.
     let batches = STORE / length / usize::from(deployed::<Leaderless>(3, &[]).batch);
     let digests = if P::PROTOCOL == Leaderless::PROTOCOL { 500 * batches } else { STORE / 100 };
     let lacked = changes.len() * (length + METADATA) + digests / 3;
-    (0..=FAR).try_for_each(|site| meter.bytes_follow_work(&run.world, site, lacked as u64))
+    (0..=FAR).try_for_each(|site| meter.bytes_follow_work(&run.simulation, site, lacked as u64))
 }
 
 #[test]
@@ -86,11 +87,11 @@ fn a_distant_follower_forwards_a_pipeline_in_a_few_round_trips() {
         for commands in
             [sets(0..120, length, &mut Random::new(1))].into_iter().chain(others.map(each))
         {
-            run.world.settle(Duration::from_secs(1));
-            let since = run.world.now;
-            let responses = run.world.ask(FAR, &commands).expect("the follower runs");
+            run.simulation.settle(Duration::from_secs(1));
+            let since = run.simulation.now;
+            let responses = run.simulation.ask(FAR, &commands).expect("the follower runs");
             assert!(!responses.iter().any(|it| matches!(it, Response::Error(_) | Response::Nil)));
-            let (name, took) = (&commands[0][0], run.world.now - since);
+            let (name, took) = (&commands[0][0], run.simulation.now - since);
             assert!(took <= ROUND_TRIP * 8, "`{name}` of {length} bytes takes {took:?}");
         }
     }

@@ -45,7 +45,7 @@ impl<P: Protocol> ProtocolGuarantee<P> {
         Self::new(properties, "always", |_, _| true)
     }
 
-    /// The same guarantee, which generated worlds leave to the table: it needs messages that are
+    /// The same guarantee, which generated scenarios leave to the table: it needs messages that are
     /// repeated without end, or each judgement tries many inputs.
     #[must_use]
     pub const fn in_the_table(self) -> Self {
@@ -65,7 +65,7 @@ impl<P: Protocol> ProtocolGuarantee<P> {
         self.is_in_random_runs
     }
 
-    /// Whether generated worlds judge it.
+    /// Whether generated scenarios judge it.
     #[must_use]
     pub const fn is_generated(&self) -> bool {
         self.is_generated
@@ -102,7 +102,7 @@ impl<P: Specified + Replicated> ProtocolGuarantee<P> {
         .in_random_runs();
 }
 
-/// The faults and requests of a world, those of its preparation included.
+/// The faults and requests of a scenario, those of its preparation included.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Conditions {
@@ -118,7 +118,7 @@ pub struct Conditions {
 }
 
 impl Conditions {
-    /// The conditions of a world.
+    /// The conditions of a scenario.
     #[must_use]
     pub fn of(mut environment: Environment, clients: &'static [Client]) -> Self {
         let mut faults = environment.faults.or(environment.stability.budget());

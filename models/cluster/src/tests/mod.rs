@@ -5,7 +5,7 @@ mod clients;
 mod crashes;
 mod endless;
 mod stability;
-mod world;
+mod environment;
 
 use crate::reductions::equivalence::explore_from;
 use crate::*;

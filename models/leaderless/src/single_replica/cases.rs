@@ -46,7 +46,7 @@ properties! { for Leaderless;
     });
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// All scenarios. `settings` has the configurations of three nodes that differ from the usual one,
 /// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, Leaderless)>) -> Vec<Case> {

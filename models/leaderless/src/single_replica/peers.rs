@@ -13,7 +13,7 @@ use crate::{
     Register, Replica, Stage, Tag,
 };
 
-/// A part that peers play. A world has few, so that it stays small.
+/// A part that peers play. A scenario has few, so that it stays small.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
     /// Coordinators ask, store, propose and leave hints; homes repair and compare.

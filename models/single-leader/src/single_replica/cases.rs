@@ -67,7 +67,7 @@ properties! { for SingleLeader;
     pub const IT_APPOINTS = witness("it-appoints", |view| registry(view).is_some_and(|it| it.epoch > FIRST_EPOCH));
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// All scenarios. `settings` has the configurations of three nodes that differ from the usual one,
 /// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, SingleLeader)>) -> Vec<Case> {

@@ -15,7 +15,7 @@ use crate::{
     SingleLeader,
 };
 
-/// A part that peers play. A world has few, so that it stays small.
+/// A part that peers play. A scenario has few, so that it stays small.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     /// The leaders of the past send every part of their logs, and every snapshot. Otherwise only

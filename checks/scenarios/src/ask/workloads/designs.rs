@@ -6,7 +6,7 @@ use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Step};
 
 use super::{FEW, Plan, REGISTER};
-use crate::ask::{Attempt, Data, Guarantees, Question, World};
+use crate::ask::{Attempt, Data, FaultModel, Guarantees, Question};
 use crate::error::Failure;
 
 /// The number of copies in the rows of the table.
@@ -15,15 +15,17 @@ const COPIES: u8 = 3;
 /// The workloads of `trials`, for the properties that were asked for by name. `usual` gives
 /// the faults and properties that a trial has in the table.
 pub(crate) fn of_the_table<'a>(
-    world: &World,
+    fault_model: &FaultModel,
     question: &Question,
     trials: impl Iterator<Item = &'a Trial>,
     usual: impl Fn(&Trial) -> (Environment, Vec<Property<Erased>>),
 ) -> Result<Vec<Attempt>, Failure> {
-    let environment = world.environment(question.replicas, question.spared)?;
-    let plan = Plan { world, question: question.clone(), environment, last: question.replicas - 1 };
+    let environment = fault_model.environment(question.replicas, question.spared)?;
+    let plan =
+        Plan { fault_model, question: question.clone(), environment, last: question.replicas - 1 };
     let has_writers = |it: &&Trial| {
-        !world.is_given("writers") || it.workload.clients.len() <= usize::from(world.writers)
+        !fault_model.is_given("writers")
+            || it.workload.clients.len() <= usize::from(fault_model.writers)
     };
     let workloads = trials.filter(has_writers).map(|trial| {
         let (environment, properties) = usual(trial);
@@ -40,7 +42,7 @@ impl Plan<'_> {
         written: Vec<Property<Erased>>,
     ) -> Attempt {
         // The invariants are taken in the forms that suit any faults.
-        let feasible = Vec::from_iter(self.question.shared_invariants(self.world));
+        let feasible = Vec::from_iter(self.question.shared_invariants(self.fault_model));
         let form = |it: Property<Erased>| match self
             .question
             .definition
@@ -61,7 +63,7 @@ impl Plan<'_> {
 
     fn within_the_flags(&self, trial: Environment) -> Environment {
         let (said, is_small) = (self.environment.faults, self.question.replicas <= FEW);
-        let own = |flag, said, usual| if self.world.is_given(flag) { said } else { usual };
+        let own = |flag, said, usual| if self.fault_model.is_given(flag) { said } else { usual };
         // Among four replicas, a crash or a second timeout takes minutes.
         let has_crash = self.question.replicas <= COPIES && !said.allows_crashes();
         let most = if self.question.replicas > COPIES { u8::from(is_small) } else { u8::MAX };
@@ -86,7 +88,8 @@ impl Plan<'_> {
             self.suspecting()
         };
         let said = self.environment_on(NetworkKind::AtMostOnce, suspecting);
-        let clock_skew = if self.world.is_given("clock-skew") { said } else { trial }.clock_skew;
+        let clock_skew =
+            if self.fault_model.is_given("clock-skew") { said } else { trial }.clock_skew;
         Environment { faults, clock_skew, ..said }
     }
 
@@ -95,7 +98,7 @@ impl Plan<'_> {
         let step = |step: &Step| {
             let Step::Ask(ask, at) = *step else { return *step };
             let at = match at {
-                _ if self.world.anywhere || !self.environment.down.is_empty() => At::Any,
+                _ if self.fault_model.anywhere || !self.environment.down.is_empty() => At::Any,
                 // A free choice among many replicas takes too long.
                 At::Any if self.question.replicas > FEW => {
                     At::Replica(if matches!(ask, Ask::Write(_, "1")) { 0 } else { self.last })
@@ -103,7 +106,7 @@ impl Plan<'_> {
                 At::Any | At::Replica(_) => at,
             };
             let ask = match ask {
-                _ if self.world.data == Data::Register => ask,
+                _ if self.fault_model.data == Data::Register => ask,
                 Ask::Read(_) => Ask::Read(REGISTER),
                 _ => self.update(u8::from(ask == Ask::Write("z", "2"))),
             };

@@ -15,7 +15,7 @@ impl Plan<'_> {
         let mut workloads = self.own_updates();
         workloads.extend(self.moving_readers());
         workloads.extend(self.staying_readers());
-        if self.last > 0 && !self.world.anywhere {
+        if self.last > 0 && !self.fault_model.anywhere {
             workloads.push(self.reading(self.question.places.told, self.told()));
         }
         if self.question.followers_answer && self.last > 0 && self.environment.clock_skew > 0 {
@@ -36,7 +36,7 @@ impl Plan<'_> {
     /// after a failover.
     fn own_updates(&self) -> Vec<Attempt> {
         let mut places = vec![("own-update", 0, self.away())];
-        if self.last > 0 && !self.world.anywhere {
+        if self.last > 0 && !self.fault_model.anywhere {
             places.push(("own-update-where-it-was-written", 0, 0));
             places.push(("own-update-at-the-first-replica", self.next_leader(), 0));
         }
@@ -67,7 +67,7 @@ impl Plan<'_> {
             workloads.push(with_writers("readers-at-two-replicas", readers.into()));
         }
         let has_left_the_first = followers_answer && here == 0;
-        if !has_left_the_first && !self.world.anywhere {
+        if !has_left_the_first && !self.fault_model.anywhere {
             // What the first leader showed may be missing at the next one.
             let reader = self.client([(READ, 0), (READ, self.away())]);
             workloads.push(with_writers("reads-before-and-after-a-failover", vec![reader]));
@@ -79,14 +79,15 @@ impl Plan<'_> {
     fn staying_readers(&self) -> Vec<Attempt> {
         let named = self.question.places;
         let mut places = vec![(named.another, self.away()), (named.first, 0)];
-        if self.world.anywhere {
+        if self.fault_model.anywhere {
             // If clients may ask any replica, one workload covers all places.
             places = vec![("reads", 0)];
         } else if self.last == 0 {
             places.remove(0);
         }
         let workload = |(name, place)| {
-            let readers = (0..self.world.readers).map(|_| self.client([(READ, place)])).collect();
+            let readers =
+                (0..self.fault_model.readers).map(|_| self.client([(READ, place)])).collect();
             self.reading(name, [self.writers(), readers].concat())
         };
         places.into_iter().map(workload).collect()

@@ -220,13 +220,14 @@ fn story(report: &Report<'_>, answer: &Answer<'_>, out: &mut dyn Write) -> Resul
     for line in wrap(&format!("{}.", report.words.told(what.trim_end_matches('.'))), width() - 5) {
         writeln!(out, "     {}", styled(Tone::Bad, &line))?;
     }
-    let world = report.decision.violated_in(answer.judged.statement.name);
+    let scenario = report.decision.violated_in(answer.judged.statement.name);
     let has_row = report.words.product.is_none() && !report.family.designs.is_empty();
-    let needs = world.filter(|_| has_row).and_then(|it| remarks::beyond_the_table(it, trace));
+    let needs = scenario.filter(|_| has_row).and_then(|it| remarks::beyond_the_table(it, trace));
     for line in wrap(&needs.unwrap_or_default(), width() - 5).iter().filter(|it| !it.is_empty()) {
         writeln!(out, "     {line}")?;
     }
-    let sizes = world.map(|world| sizes_in(report.family, report.configuration, world.name));
+    let sizes =
+        scenario.map(|scenario| sizes_in(report.family, report.configuration, scenario.name));
     let sizes = sizes.unwrap_or_default();
     // The same requests and faults are also tried with the sizes that were asked about.
     let participants = trace.story.participants.iter();
@@ -255,13 +256,13 @@ fn open(
     }
     let whether = report.says(statement, true);
     put(out, Tone::Open, &format!("Not decided: whether {}.", lowered(&whether)))?;
-    if let Some((world, cause)) = missing.first() {
+    if let Some((scenario, cause)) = missing.first() {
         let count = missing.len();
         let said = format!(
             "Missing: {count} of {} scenarios were not explored to the end ({cause}), for example {}. Run it \
              again with more --time.",
-            report.decision.worlds(),
-            world.name
+            report.decision.scenarios(),
+            scenario.name
         );
         put(out, Tone::Quiet, &said)?;
     }

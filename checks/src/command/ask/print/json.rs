@@ -29,7 +29,7 @@ pub(super) fn write(
     let is_explored = |name: &str| answers.iter().any(|one| one.judged.statement.name == name);
     let unexplored = report.asked.iter().filter(|name| !is_explored(name));
     let properties = properties.chain(unexplored.filter_map(|name| proved(report, name)));
-    let worlds = report.decision.found().map(|(workload, judgement)| {
+    let scenarios = report.decision.found().map(|(workload, judgement)| {
         json!({
             "world": workload.name,
             "states": judgement.exploration.states,
@@ -67,7 +67,7 @@ pub(super) fn write(
         "to_prevent_it": cure,
         "known_ways_tried": report.decision.ways(),
         "settings_without_effect": untested.collect::<Vec<_>>(),
-        "worlds": worlds.collect::<Vec<_>>(),
+        "worlds": scenarios.collect::<Vec<_>>(),
         "random_walks": 0,
     });
     report.deployment.inspect(|it| it.fill_in(&mut answer, report));

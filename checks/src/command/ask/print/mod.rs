@@ -85,7 +85,7 @@ pub(super) struct Report<'a> {
     pub(super) resources: &'a Resources,
     /// The properties with their subjects, most important first.
     pub(super) subjects: Subjects,
-    /// The settings that had no effect in any world, each with a scenario where it has one.
+    /// The settings that had no effect in any scenario, each with a scenario where it has one.
     pub(super) idle: Vec<(Setting, Option<String>)>,
     pub(super) options: &'a Options,
 }
@@ -194,7 +194,7 @@ impl Report<'_> {
         matches!(self.answer(name), Verdict::Fails(_))
     }
 
-    /// Whether a product's reads miss lost writes, in runs that the worlds for `name` may be too
+    /// Whether a product's reads miss lost writes, in runs that the scenarios for `name` may be too
     /// small for.
     pub(super) fn misses_lost_writes(&self, name: &str) -> bool {
         let has_one_log = !["leaderless", "multi-leader"].contains(&self.family.name);
@@ -203,7 +203,8 @@ impl Report<'_> {
         self.words.product.is_some() && has_one_log && is_lost && Guarantee::called(name).is_some()
     }
 
-    /// Whether `name` is not said to hold of the product, even if it holds in the explored worlds.
+    /// Whether `name` is not said to hold of the product, even if it holds in the explored
+    /// scenarios.
     fn is_withheld(&self, name: &str) -> bool {
         self.deployment.is_some_and(|it| it.withholds(name)) || self.misses_lost_writes(name)
     }
@@ -228,7 +229,7 @@ impl Report<'_> {
         self.deployment.map_or(Ok(()), |it| it.write(part, self, out))
     }
 
-    /// Prints every property and every world.
+    /// Prints every property and every scenario.
     fn everything(&self, answers: &[Answer<'_>], out: &mut dyn Write) -> Result<(), Failure> {
         writeln!(out)?;
         answers::table(self, answers, out)?;

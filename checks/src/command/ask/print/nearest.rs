@@ -55,7 +55,7 @@ impl Report<'_> {
     }
 
     /// Writes the smallest scenario with the nearest counterexample; if nothing is violated, the
-    /// world with the most states.
+    /// scenario with the most states.
     pub(super) fn save(&self, name: &str, out: &mut dyn Write) -> Result<(), Failure> {
         let saved = Saved::new(name, self.configuration);
         let smallest = |Nearest { workload, judged, trace, .. }: Nearest<'_>| {
@@ -87,7 +87,7 @@ impl Report<'_> {
         })
     }
 
-    /// The asked properties that a world violates, with their traces.
+    /// The asked properties that a scenario violates, with their traces.
     fn violated<'a>(&self, found: &'a Judgement) -> impl Iterator<Item = (&'a Judged, &'a Trace)> {
         let violated =
             found.judged.iter().filter(|one| !one.is_fine() && self.is_asked(&one.statement));

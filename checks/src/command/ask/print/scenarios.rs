@@ -1,5 +1,4 @@
-//! Prints the scenarios that were explored for an answer (`worlds` in the code), and whether each
-//! search finished.
+//! Prints the scenarios that were explored for an answer, and whether each search finished.
 
 use std::io::Write;
 

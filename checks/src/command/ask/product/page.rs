@@ -241,9 +241,9 @@ fn guarantees(
     let all = properties.concat();
     let mut decision = Decision::about(family, &configuration, &all)?;
     decision.run(time, resources);
-    // A second opinion: the worlds that are made for this configuration.
+    // A second opinion: the scenarios that are made for this configuration.
     let kept: Vec<_> = all.iter().copied().filter(|name| decision.holds(name)).collect();
-    let mut other = Decision::of(configuration.small_worlds()?, &kept);
+    let mut other = Decision::of(configuration.small_scenarios()?, &kept);
     other.run(SECOND_OPINION, resources);
     let is_violated = |name: &str| decision.is_violated(name) || other.is_violated(name);
     let answers = [other.answers(), decision.answers()].concat();

@@ -28,7 +28,7 @@ pub(super) fn guarantees(nodes: &Erased, family: &Family) -> String {
             let name = property.name;
             let elsewhere = if guarantee.is_generated {
                 "Checked by the generated scenarios."
-            } else if single_replica.iter().any(|world| world.property(name).is_ok()) {
+            } else if single_replica.iter().any(|scenario| scenario.property(name).is_ok()) {
                 "Explored by the [single-replica check](../internals/single-replica-check.md)."
             } else {
                 "No quick scenario checks it."

@@ -33,7 +33,7 @@ properties! { for Certification;
 const OF_ONE: &[Property<Certification>] =
     &[STEPS_ARE_RIGHT, PARTS_FIT_TOGETHER, FIRST_COMMITTER_WINS, IT_CERTIFIES];
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// All scenarios. `settings` has the configurations of three nodes that differ from the usual one,
 /// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, Certification)>) -> Vec<Case> {

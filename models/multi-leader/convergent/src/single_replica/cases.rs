@@ -87,7 +87,7 @@ const fn of_kind(kind: Kind) -> (&'static str, &'static [Made], &'static [Ask]) 
     }
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// All scenarios. `settings` has the configurations of three nodes that differ from the usual one,
 /// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, Convergent)>) -> Vec<Case> {

@@ -35,7 +35,7 @@ properties! { for HomeRegion;
     });
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// All scenarios. `settings` has the configurations of three nodes that differ from the usual one,
 /// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, HomeRegion)>) -> Vec<Case> {

@@ -27,7 +27,7 @@ properties! { for Locking;
     pub const IT_COMMITS = witness("it-commits", |view| view.running().any(|(_, it)| !it.durable.decided.is_empty()));
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// All scenarios. `settings` has the configurations of three nodes that differ from the usual one,
 /// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, Locking)>) -> Vec<Case> {

@@ -5,9 +5,9 @@ use holdfast_cluster::FaultBudget;
 use holdfast_contract::settings;
 use holdfast_contract::settings::{Setting, Spelt, Table};
 
-use super::World;
+use super::FaultModel;
 
-impl World {
+impl FaultModel {
     /// The settings for clients, network and faults.
     #[must_use]
     pub fn table() -> Table<Self> {

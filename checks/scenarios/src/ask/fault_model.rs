@@ -1,5 +1,5 @@
-//! Defines the environment in which `check ask` checks a configuration (`World` in the code), such
-//! as the network and the allowed faults.
+//! Defines the environment in which `check ask` checks a configuration, such as the network and the
+//! allowed faults.
 
 mod table;
 
@@ -16,7 +16,7 @@ pub(crate) const USUAL_SKEW: u64 = 1;
 
 /// The clients, network and faults with which a configuration is checked.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct World {
+pub struct FaultModel {
     pub(crate) writers: u8,
     /// The type of the data that clients update.
     pub data: Data,
@@ -68,7 +68,7 @@ impl Spelt for Pairs {
     }
 }
 
-impl World {
+impl FaultModel {
     const USUAL: Self = Self {
         writers: 1,
         data: Data::Register,
