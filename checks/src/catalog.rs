@@ -1,12 +1,11 @@
-//! The catalogue of all protocol families. A family is one protocol with its settings and
-//! scenarios.
+//! The catalogue of all protocols. A protocol is one protocol with its settings and scenarios.
 
 use std::sync::OnceLock;
 
 pub use holdfast_scenarios::catalog::*;
 
 /// The protocols of a program outside this project.
-static OWN: OnceLock<fn() -> Vec<Family>> = OnceLock::new();
+static OWN: OnceLock<fn() -> Vec<AnyProtocol>> = OnceLock::new();
 
 /// The name of this program, unless it is `check`.
 static PROGRAM: OnceLock<String> = OnceLock::new();
@@ -14,9 +13,9 @@ static PROGRAM: OnceLock<String> = OnceLock::new();
 /// Set if this program runs nodes.
 static NODES: OnceLock<()> = OnceLock::new();
 
-/// All compiled families, in reading order; in a program outside this project, its own ones.
+/// All compiled protocols, in reading order; in a program outside this project, its own ones.
 #[must_use]
-pub fn families() -> Vec<Family> {
+pub fn protocols() -> Vec<AnyProtocol> {
     OWN.get().map_or_else(built_in, |own| own())
 }
 
@@ -40,8 +39,8 @@ pub(crate) fn has_nodes() -> bool {
 
 /// Sets the protocols and the name of a program outside this project, for the life of the process.
 /// Only the first call has an effect.
-pub(crate) fn own(families: fn() -> Vec<Family>, program: String) {
-    OWN.get_or_init(|| families);
+pub(crate) fn own(protocols: fn() -> Vec<AnyProtocol>, program: String) {
+    OWN.get_or_init(|| protocols);
     PROGRAM.get_or_init(|| program);
 }
 
@@ -55,29 +54,29 @@ pub(crate) fn runs_nodes() {
     NODES.get_or_init(|| ());
 }
 
-fn built_in() -> Vec<Family> {
+fn built_in() -> Vec<AnyProtocol> {
     Vec::from([
         #[cfg(feature = "single-leader")]
-        Family::of(&holdfast_single_leader::definition::DEFINITION),
+        AnyProtocol::of(&holdfast_single_leader::definition::DEFINITION),
         #[cfg(feature = "convergent")]
-        Family::of(&holdfast_convergent::definition::DEFINITION),
+        AnyProtocol::of(&holdfast_convergent::definition::DEFINITION),
         #[cfg(feature = "home-region")]
-        Family::of(&holdfast_home_region::definition::DEFINITION),
+        AnyProtocol::of(&holdfast_home_region::definition::DEFINITION),
         #[cfg(feature = "locking")]
-        Family::of(&holdfast_locking::definition::DEFINITION),
+        AnyProtocol::of(&holdfast_locking::definition::DEFINITION),
         #[cfg(feature = "certification")]
-        Family::of(&holdfast_certification::definition::DEFINITION),
+        AnyProtocol::of(&holdfast_certification::definition::DEFINITION),
         #[cfg(feature = "leaderless")]
-        Family::of(&holdfast_leaderless::definition::DEFINITION),
+        AnyProtocol::of(&holdfast_leaderless::definition::DEFINITION),
         #[cfg(feature = "sharded")]
-        Family::of(&holdfast_sharded::definition::DEFINITION),
+        AnyProtocol::of(&holdfast_sharded::definition::DEFINITION),
     ])
 }
 
 /// A scenario with a known counterexample, but with the claim that its properties hold.
 #[cfg(all(test, feature = "single-leader"))]
 pub(crate) fn overclaimed() -> AnyScenario {
-    let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
+    let mut entry = find(&protocols(), "asynchronous-failover").expect("a scenario").clone();
     for (_, claim) in entry.claims.iter_mut().filter(|(it, _)| it.kind.is_safety()) {
         *claim = holdfast_cluster::Verdict::Holds;
     }

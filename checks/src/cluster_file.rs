@@ -8,7 +8,7 @@ use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 use holdfast_contract::protocol::Protocol;
 
 use crate::catalog::variant::Variant;
-use crate::catalog::{Family, Setting, differences};
+use crate::catalog::{AnyProtocol, Setting, differences};
 use crate::error::Failure;
 
 /// The settings that nodes run with the file `source`, scaled down for a model. Those of `instead`
@@ -18,16 +18,20 @@ use crate::error::Failure;
 /// # Errors
 /// If nodes would reject the file's structure or policies.
 pub fn settings(
-    family: &Family,
+    definition: &AnyProtocol,
     source: &Source<'_>,
     instead: &[(&str, &str)],
 ) -> Result<Option<Vec<Setting>>, ConfigError> {
     let protocol = source.protocol()?.into_inner();
-    let Some(deployment) = &family.deployment else {
+    let Some(deployment) = &definition.deployment else {
         let known = || {
-            family.settings.as_ref().map(|table| Policy::all(&table.settings)).unwrap_or_default()
+            definition
+                .settings
+                .as_ref()
+                .map(|table| Policy::all(&table.settings))
+                .unwrap_or_default()
         };
-        return (protocol == family.name).then(|| of_own(source, &known())).transpose();
+        return (protocol == definition.name).then(|| of_own(source, &known())).transpose();
     };
     if protocol != deployment.protocol {
         return Ok(None);
@@ -40,7 +44,7 @@ pub fn settings(
         let changed: Vec<_> = chosen.iter().chain(known).copied().collect();
         Ok((deployment.model)(nodes, &changed).unwrap_or(model))
     })?;
-    Ok(Some(differences(family.settings.as_ref(), &model)))
+    Ok(Some(differences(definition.settings.as_ref(), &model)))
 }
 
 /// Reads the settings of a user's protocol, whose nodes have no defaults of their own.
@@ -61,15 +65,15 @@ fn of_own(source: &Source<'_>, known: &[Policy]) -> Result<Vec<Setting>, ConfigE
 /// If nodes refuse its settings.
 pub(crate) fn of_variant(variant: &Variant<'_>) -> Result<String, Failure> {
     let text = text(variant);
-    let read = settings(variant.family, &Source::new(Path::new("cluster.toml"), &text), &[]);
+    let read = settings(variant.protocol, &Source::new(Path::new("cluster.toml"), &text), &[]);
     read.map(|_| text.clone()).map_err(|error| Failure::Usage(error.problem))
 }
 
 /// A setting with the model's default is left to the
 /// nodes' default, unless it is among the changed ones.
-fn text(Variant { family, changes, configuration, .. }: &Variant<'_>) -> String {
-    let name = family.deployment.as_ref().map_or(family.name, |it| it.protocol);
-    let (table, protocol) = (&family.settings, configuration.protocol());
+fn text(Variant { protocol: definition, changes, configuration, .. }: &Variant<'_>) -> String {
+    let name = definition.deployment.as_ref().map_or(definition.name, |it| it.protocol);
+    let (table, protocol) = (&definition.settings, configuration.protocol());
     let mut text = format!("name = \"example\"\nprotocol = \"{name}\"\nkey = \"cluster.key\"\n");
     let stated = [&configuration.settings()[..], changes].concat();
     let is_stated = |name| name != "replicas" && stated.iter().any(|it| it.flag == name);

@@ -20,11 +20,11 @@ pub(crate) use crate::answer::Answer;
 use crate::answer::Evidence;
 use crate::catalog::Setting;
 use crate::catalog::variant::Variant;
-use crate::catalog::{AnyScenario, entries, families};
+use crate::catalog::{AnyScenario, entries, protocols};
 use crate::outcome::Outcome;
 use crate::verdict::{Kind, words};
 
-/// The families, by their number of leaders.
+/// The protocols, by their number of leaders.
 const GROUPS: [(&str, &str); 6] = [
     ("one leader", "single-leader"),
     ("several leaders", "multi-leader-locking"),
@@ -110,11 +110,11 @@ impl Designs {
     /// The table as its scenarios claim it, without a search or a proof.
     pub(crate) fn claimed() -> &'static Self {
         static CLAIMED: LazyLock<Designs> = LazyLock::new(|| {
-            let families = families();
-            let all = Vec::from_iter(entries(&families));
+            let protocols = protocols();
+            let all = Vec::from_iter(entries(&protocols));
             let designs = GROUPS.iter().flat_map(|(group, name)| {
-                let family = families.iter().filter(|it| it.name == *name);
-                family.flat_map(|it| &it.designs).map(|design| (*group, design))
+                let protocol = protocols.iter().filter(|it| it.name == *name);
+                protocol.flat_map(|it| &it.designs).map(|design| (*group, design))
             });
             Designs(designs.filter_map(|it| Row::claimed(it, &all, &|_| true)).collect())
         });
@@ -251,8 +251,8 @@ pub(crate) fn context(scenario: &str, property: &str) -> Vec<(&'static str, Stri
     let cells = Designs::claimed().cells();
     let own = cells.filter(|(_, cell)| cell.trials.iter().any(|(it, _)| *it == scenario));
     let Some((row, cell)) = own.max_by_key(|(_, it)| it.property == property) else {
-        let families = families();
-        let variant = Variant::named(&families, scenario).and_then(Result::ok);
+        let protocols = protocols();
+        let variant = Variant::named(&protocols, scenario).and_then(Result::ok);
         return Vec::from_iter(variant.map(|(it, _)| ("Design", it.about())));
     };
     let others = cell.trials.iter().filter(|(it, _)| *it != scenario && cell.property == property);

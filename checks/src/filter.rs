@@ -9,7 +9,7 @@ use holdfast_scenarios::invariants::{
 };
 use holdfast_text::is_same;
 
-use crate::catalog::{AnyScenario, Family, entries, family, select};
+use crate::catalog::{AnyProtocol, AnyScenario, entries, find_protocol, select};
 use crate::error::Failure;
 use crate::literature::sources;
 
@@ -60,36 +60,38 @@ const TERMS: [(&[&str], &Invariant); 3] = [
 ];
 
 /// Selects scenarios by `filter`. It is tried, in this order, as part of a name, as a technical
-/// term, as a family's alias, as words in a scenario's texts, and as the name of a published
+/// term, as a protocol's alias, as words in a scenario's texts, and as the name of a published
 /// source. The first interpretation with any match is used.
 ///
 /// # Errors
 /// If there are none.
 pub(crate) fn search<'a>(
-    families: &'a [Family],
+    protocols: &'a [AnyProtocol],
     filter: Option<&str>,
 ) -> Result<Vec<&'a AnyScenario>, Failure> {
-    let named = select(families, filter);
+    let named = select(protocols, filter);
     let (Err(_), Some(filter)) = (&named, filter) else { return named };
     let wanted = filter.trim().to_lowercase();
-    let meant = meant(families);
+    let meant = meant(protocols);
     let means = |is_meant: &dyn Fn(&str) -> bool| -> Vec<_> {
         let is_meant = |entry: &&AnyScenario| {
             meant.get(entry.name).is_some_and(|terms| terms.iter().any(|term| is_meant(term)))
         };
-        entries(families).filter(is_meant).collect()
+        entries(protocols).filter(is_meant).collect()
     };
     let exactly = means(&|term| is_same(term, &wanted));
     let by_words = means(&|term| has_words(&wanted, term) || has_words(term, &wanted));
     let has_all = |entry: &&AnyScenario| wanted.split_whitespace().all(|word| has(entry, word));
-    let by_text: Vec<_> = entries(families).filter(has_all).collect();
+    let by_text: Vec<_> = entries(protocols).filter(has_all).collect();
     let is_cited = |entry: &&AnyScenario| {
         sources(entry.rows).any(|source| source.to_lowercase().contains(&wanted))
     };
-    let citing: Vec<_> = entries(families).filter(is_cited).collect();
-    let of_family =
-        family(families, &wanted.replace(' ', "-")).into_iter().flat_map(Family::entries).collect();
-    [exactly, by_words, of_family, by_text, citing]
+    let citing: Vec<_> = entries(protocols).filter(is_cited).collect();
+    let of_protocol = find_protocol(protocols, &wanted.replace(' ', "-"))
+        .into_iter()
+        .flat_map(AnyProtocol::entries)
+        .collect();
+    [exactly, by_words, of_protocol, by_text, citing]
         .into_iter()
         .find(|found| !found.is_empty())
         .map_or(named, Ok)
@@ -107,26 +109,26 @@ pub(crate) fn namesakes(filter: Option<&str>, selected: &[&AnyScenario]) -> Opti
 }
 
 /// For each scenario, by name, the terms and databases that select it.
-pub(crate) fn meant(families: &[Family]) -> BTreeMap<&'static str, Vec<&'static str>> {
+pub(crate) fn meant(protocols: &[AnyProtocol]) -> BTreeMap<&'static str, Vec<&'static str>> {
     let mut meant: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (terms, properties) in MEANINGS {
         let shown = |entry: &&AnyScenario| properties.iter().any(|property| shows(entry, property));
         let named = |entry: &&AnyScenario| properties.iter().any(|part| entry.matches(part));
-        let is_shown = entries(families).any(|entry| shown(&entry));
+        let is_shown = entries(protocols).any(|entry| shown(&entry));
         for entry in
-            entries(families).filter(|entry| if is_shown { shown(entry) } else { named(entry) })
+            entries(protocols).filter(|entry| if is_shown { shown(entry) } else { named(entry) })
         {
             meant.entry(entry.name).or_default().extend(*terms);
         }
     }
     for (terms, invariant) in TERMS {
-        for entry in entries(families).filter(|it| it.selected(invariant.name).is_some()) {
+        for entry in entries(protocols).filter(|it| it.selected(invariant.name).is_some()) {
             meant.entry(entry.name).or_default().extend(terms.iter());
         }
     }
     #[cfg(feature = "databases")]
     for product in holdfast_databases::products::PRODUCTS {
-        for entry in holdfast_databases::scenarios_like(families, product) {
+        for entry in holdfast_databases::scenarios_like(protocols, product) {
             let names = std::iter::once(product.name).chain(product.aliases.iter().copied());
             meant.entry(entry.name).or_default().extend(names);
         }

@@ -10,7 +10,7 @@ use holdfast_contract::settings::{self, Table};
 use holdfast_scenarios::configuration::TOKENS;
 
 use crate::ask::FaultModel;
-use crate::catalog::{Configuration, Family, Setting};
+use crate::catalog::{AnyProtocol, Configuration, Setting};
 use crate::error::Failure;
 
 /// The heading of the flags of a user's protocol.
@@ -18,7 +18,7 @@ pub(crate) const OWN_HEADING: &str = "Configuration";
 
 /// Adds a flag for each setting of a protocol, and for the clients, network and faults.
 #[must_use]
-pub fn of_family(definition: &AnyDefinition, mut command: Command) -> Command {
+pub fn of_protocol(definition: &AnyDefinition, mut command: Command) -> Command {
     command = command.next_help_heading(if definition.is_own { OWN_HEADING } else { "Policies" });
     if let Some(table) = &definition.settings {
         command = with_flags(command, table);
@@ -31,22 +31,25 @@ pub fn of_family(definition: &AnyDefinition, mut command: Command) -> Command {
         .mut_arg("partitions", |partitions| partitions.requires("partition"))
 }
 
-/// The configuration that the flags of [`of_family`] choose.
+/// The configuration that the flags of [`of_protocol`] choose.
 ///
 /// # Errors
 /// If they do not fit together.
-pub fn configuration(family: &Family, flags: &ArgMatches) -> Result<Configuration, Failure> {
-    Configuration::of(family.definition, said(flags, &of_family(family, Command::new(family.name))))
+pub fn configuration(protocol: &AnyProtocol, flags: &ArgMatches) -> Result<Configuration, Failure> {
+    Configuration::of(
+        protocol.definition,
+        said(flags, &of_protocol(protocol, Command::new(protocol.name))),
+    )
 }
 
 /// The same for the `words` of a command line.
 ///
 /// # Errors
-/// If they are no flags of the family, or do not fit together.
-pub fn parsed(family: &Family, words: &[String]) -> Result<Configuration, Failure> {
-    let command = of_family(family, Command::new(family.name).no_binary_name(true));
+/// If they are no flags of the protocol, or do not fit together.
+pub fn parsed(protocol: &AnyProtocol, words: &[String]) -> Result<Configuration, Failure> {
+    let command = of_protocol(protocol, Command::new(protocol.name).no_binary_name(true));
     let flags = command.try_get_matches_from(words);
-    configuration(family, &flags.map_err(|error| Failure::Usage(error.to_string()))?)
+    configuration(protocol, &flags.map_err(|error| Failure::Usage(error.to_string()))?)
 }
 
 /// Adds a flag for each setting of `table`.

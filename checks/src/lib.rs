@@ -66,7 +66,7 @@ pub use holdfast_search::team as scale_out;
 // Used by the instrumented copy of a package that `faults` builds for mutation testing.
 pub use holdfast_switch as switch;
 
-use catalog::Family;
+use catalog::AnyProtocol;
 #[cfg(feature = "documents")]
 pub use command::document;
 use own::Own;
@@ -80,13 +80,13 @@ use own::Own;
 /// ```
 #[must_use]
 pub fn main<P: Own>() -> ExitCode {
-    main_of(|| vec![Family::of(own::definition::<P>())])
+    main_of(|| vec![AnyProtocol::of(own::definition::<P>())])
 }
 
 /// Like [`main`], but for several protocols.
 #[must_use]
-pub fn main_of(families: fn() -> Vec<Family>) -> ExitCode {
-    main_with(families, command::own::without_nodes)
+pub fn main_of(protocols: fn() -> Vec<AnyProtocol>) -> ExitCode {
+    main_with(protocols, command::own::without_nodes)
 }
 
 /// A function that runs the commands `demo` and `node`. It receives the program's name and the
@@ -95,12 +95,12 @@ pub type Nodes = fn(&'static str, &[OsString]) -> ExitCode;
 
 /// Like [`main_of`], but also provides the commands `demo` and `node` through `nodes`.
 #[must_use]
-pub fn main_beside(families: fn() -> Vec<Family>, nodes: Nodes) -> ExitCode {
+pub fn main_beside(protocols: fn() -> Vec<AnyProtocol>, nodes: Nodes) -> ExitCode {
     catalog::runs_nodes();
-    main_with(families, nodes)
+    main_with(protocols, nodes)
 }
 
-fn main_with(families: fn() -> Vec<Family>, nodes: Nodes) -> ExitCode {
+fn main_with(protocols: fn() -> Vec<AnyProtocol>, nodes: Nodes) -> ExitCode {
     let words: Vec<_> = std::env::args_os().collect();
     // So that printed commands can be copied: under `cargo run` there is no path to the program.
     let program = match (std::env::var_os("CARGO"), words.first()) {
@@ -109,7 +109,7 @@ fn main_with(families: fn() -> Vec<Family>, nodes: Nodes) -> ExitCode {
     };
     let reenacts = words.get(1).is_some_and(|word| word == command::own::REENACT);
     let cargo = || command::own::under_cargo(reenacts && command::own::can_reenact());
-    catalog::own(families, program.unwrap_or_else(cargo));
+    catalog::own(protocols, program.unwrap_or_else(cargo));
     if words.get(1).is_some_and(|word| word == "demo" || word == "node") {
         return nodes(catalog::program(), &words[1..]);
     }

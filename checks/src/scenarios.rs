@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::guided;
 
-use crate::catalog::{AnyScenario, Family, is_own};
+use crate::catalog::{AnyProtocol, AnyScenario, is_own};
 use crate::explore::{SearchHandle, SearchOptions, Sought, Supervisor};
 use crate::outcome::{Outcome, status};
 use crate::resources::Limits;
@@ -13,12 +13,15 @@ pub use crate::run::exploring::explore;
 use crate::run::stages::{random, too_large};
 use crate::verdict::{Judgement, Status};
 
-/// Takes the random runs of a user's `family`, and explores its `entries` as `run` does. Returns
+/// Takes the random runs of a user's `protocol`, and explores its `entries` as `run` does. Returns
 /// the outcomes and their worst status.
-pub fn check_own<'a>(family: &Family, entries: &[&'a AnyScenario]) -> (Vec<Outcome<'a>>, Status) {
+pub fn check_own<'a>(
+    protocol: &AnyProtocol,
+    entries: &[&'a AnyScenario],
+) -> (Vec<Outcome<'a>>, Status) {
     let limits = Limits::default();
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), false);
-    let tried = random::of_family(family, 0, None, resources.threads).unwrap_or_default();
+    let tried = random::of_protocol(protocol, 0, None, resources.threads).unwrap_or_default();
     let exploring = Exploring { is_guided: true, ends_early: true, ..Exploring::plain(&limits) };
     let explored = exploring.explore(entries, &mut ());
     let status = status(&explored).max(tried.status());

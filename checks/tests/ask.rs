@@ -251,12 +251,12 @@ fn an_acknowledgement_that_can_never_come_is_refused_with_the_reason() {
 }
 
 #[test]
-fn an_unknown_family_or_safeguard_is_refused_with_those_that_there_are() {
-    assert_refused(&["single-leadr"], &["no family called \"single-leadr\"", "single-leader"]);
-    let said = ["no family called \"multi-leadr\"", "did you mean multi-leader"];
+fn an_unknown_protocol_or_safeguard_is_refused_with_those_that_there_are() {
+    assert_refused(&["single-leadr"], &["no protocol called \"single-leadr\"", "single-leader"]);
+    let said = ["no protocol called \"multi-leadr\"", "did you mean multi-leader"];
     assert_refused(&["multi-leadr", "--replicas", "3"], &said);
     let said = [
-        "no family called \"paxos\"",
+        "no protocol called \"paxos\"",
         "known: leaderless, multi-leader, multi-leader-certification",
     ];
     assert_refused(&["paxos"], &said);

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{entries, protocols};
 use holdfast_check::command::ask::judge::{Outcome, judge};
 use holdfast_check::explore::Resources;
 use holdfast_check::explore::Storage;
@@ -188,7 +188,7 @@ fn most_known_ways_have_a_current_trace() {
         })
         .collect();
     let (mut current, mut all) = (0, 0);
-    for entry in entries(&families()) {
+    for entry in entries(&protocols()) {
         for (index, (statement, verdict)) in entry.claims.iter().enumerate() {
             if !matches!(verdict, Verdict::Violated { .. }) || statement.kind == Kind::Liveness {
                 continue;
@@ -221,14 +221,14 @@ fn no_violation_of_an_invariant_is_missing_from_the_known_ways() {
 /// one.
 #[test]
 fn random_walks_with_few_retransmissions_do_not_judge_a_cluster_at_rest() {
-    for family in families() {
-        let usual = holdfast_check::flags::parsed(&family, &[]).expect("the defaults fit");
+    for protocol in protocols() {
+        let usual = holdfast_check::flags::parsed(&protocol, &[]).expect("the defaults fit");
         let mut walked = usual.walked_scenarios().expect("the default can be asked");
         walked
             .retain(|it| it.environment.faults.repeats != holdfast_cluster::FaultBudget::UNLIMITED);
-        assert!(!walked.is_empty(), "{}", family.name);
+        assert!(!walked.is_empty(), "{}", protocol.name);
         let mut judged = walked.iter().flat_map(|scenario| scenario.statements());
-        assert!(judged.all(|judged| !judged.name.starts_with("quiet-means")), "{}", family.name);
+        assert!(judged.all(|judged| !judged.name.starts_with("quiet-means")), "{}", protocol.name);
     }
 }
 
@@ -299,11 +299,11 @@ fn additions_count_twice_where_requests_are_not_recognised() {
 /// `check ask table --unseen` leaves it out.
 #[test]
 fn what_a_scenario_shows_is_not_contradicted() {
-    let families = families();
-    let quick = entries(&families).filter(|entry| entry.tier == Tier::Quick);
+    let protocols = protocols();
+    let quick = entries(&protocols).filter(|entry| entry.tier == Tier::Quick);
     let mut found = 0;
     for entry in some(quick.skip(turn(ONE_OF as u64)).step_by(ONE_OF), USUALLY_JUDGED) {
-        let judged = judge(&families, entry, false, Duration::from_secs(3), &RESOURCES);
+        let judged = judge(&protocols, entry, false, Duration::from_secs(3), &RESOURCES);
         for (property, outcome) in judged.expect("it can be asked") {
             let said = format!("{}: {property}", entry.name);
             assert_ne!(outcome, Outcome::FalseAllClear, "{said} is said to hold");
@@ -317,11 +317,11 @@ fn what_a_scenario_shows_is_not_contradicted() {
 /// A usual run takes a sample, and `WHOLE=1` takes every scenario.
 #[test]
 fn the_settings_of_a_violation_get_no_yes_under_its_faults() {
-    let families = families();
-    let violating = entries(&families).filter(|entry| violated(entry).next().is_some());
+    let protocols = protocols();
+    let violating = entries(&protocols).filter(|entry| violated(entry).next().is_some());
     let (mut found, mut wrong) = (0, Vec::new());
     for entry in few(violating, part(USUALLY_VIOLATING)) {
-        let judged = judge(&families, entry, false, Duration::from_secs(2), &RESOURCES);
+        let judged = judge(&protocols, entry, false, Duration::from_secs(2), &RESOURCES);
         for (property, outcome) in judged.expect("it can be asked") {
             found += usize::from(outcome == Outcome::Found);
             wrong.extend((outcome == Outcome::FalseAllClear).then_some((entry.name, property)));

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use clap::Command;
-use holdfast_check::catalog::{Configuration, Family, families, family};
-use holdfast_check::flags::{of_family, parsed};
+use holdfast_check::catalog::{AnyProtocol, Configuration, find_protocol, protocols};
+use holdfast_check::flags::{of_protocol, parsed};
 use holdfast_databases::products::answers::{self, Known};
 use holdfast_databases::products::{Chosen, PRODUCTS, Product, Translation, find};
 use holdfast_scenarios::decision::Decision;
@@ -30,25 +30,25 @@ fn chosen(product: &'static Product, said: &[(&str, &str)]) -> Chosen<'static> {
 /// Enough for every question, even on a busy machine.
 const TIME: Duration = Duration::from_mins(10);
 
-/// The family of a known configuration, and that configuration.
-fn translated<'a>(families: &'a [Family], known: &Known) -> (&'a Family, Configuration) {
+/// The protocol of a known configuration, and that configuration.
+fn translated<'a>(protocols: &'a [AnyProtocol], known: &Known) -> (&'a AnyProtocol, Configuration) {
     let product = find(known.product).expect(known.product);
     let translation = (product.translate)(&chosen(product, &known.settings)).expect(known.product);
     let more = known.faults.split_whitespace().map(str::to_owned);
-    let family = family(families, translation.family).expect(translation.family);
+    let protocol = find_protocol(protocols, translation.protocol).expect(translation.protocol);
     let words = Vec::from_iter(translation.words().into_iter().chain(more));
-    (family, parsed(family, &words).expect(known.product))
+    (protocol, parsed(protocol, &words).expect(known.product))
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn what_is_known_of_a_product_is_decided_so() {
-    let families = families();
+    let protocols = protocols();
     let mut wrong = Vec::new();
     for known in several(answers::all(), USUALLY_ASKED) {
-        let (family, configuration) = translated(&families, &known);
+        let (protocol, configuration) = translated(&protocols, &known);
         let mut decision =
-            Decision::about(family, &configuration, &[known.property]).expect(known.product);
+            Decision::about(protocol, &configuration, &[known.property]).expect(known.product);
         decision.run(TIME, &RESOURCES);
         let (holds, is_violated) =
             (decision.holds(known.property), decision.is_violated(known.property));
@@ -66,10 +66,10 @@ fn every_known_answer_is_about_a_known_product() {
 
 #[test]
 fn every_choice_of_every_setting_is_understood() {
-    let families = families();
+    let protocols = protocols();
     let flags = |translation: &Translation| {
-        let family = family(&families, translation.family).expect(translation.family);
-        let command = of_family(family, Command::new(family.name).no_binary_name(true));
+        let protocol = find_protocol(&protocols, translation.protocol).expect(translation.protocol);
+        let command = of_protocol(protocol, Command::new(protocol.name).no_binary_name(true));
         command.try_get_matches_from(translation.words())
     };
     let translated = |product: &'static Product, said: &[(&str, &str)]| {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use holdfast_check::atlas::leaderless::{Atlas, Cell, Grade, Reads, grid, survey};
 use holdfast_check::atlas::multi_leader::{self, Chart, Mark, Marks, Row, charts};
-use holdfast_check::catalog::families;
+use holdfast_check::catalog::protocols;
 use holdfast_check::explore::Resources;
 use holdfast_check::explore::Storage;
 
@@ -24,7 +24,7 @@ const TIME: Duration = Duration::from_mins(10);
 /// The grades of all cells with up to two replicas.
 static GRADES: LazyLock<Vec<(Cell, Grade)>> = LazyLock::new(|| {
     let cells: Vec<_> = (1..=2).flat_map(Cell::all).collect();
-    let grades = survey(&families(), &cells, TIME, RESOURCES);
+    let grades = survey(&protocols(), &cells, TIME, RESOURCES);
     cells.into_iter().zip(grades.expect("every cell can be asked about")).collect()
 });
 
@@ -37,7 +37,7 @@ fn of_two() -> impl Iterator<Item = &'static (Cell, Grade)> {
 static REGISTERS: LazyLock<Vec<(Row, Marks)>> = LazyLock::new(|| marked(lines("registers")));
 
 fn marked(rows: Vec<Row>) -> Vec<(Row, Marks)> {
-    let marks = multi_leader::survey(&families(), &rows, TIME, RESOURCES);
+    let marks = multi_leader::survey(&protocols(), &rows, TIME, RESOURCES);
     rows.into_iter().zip(marks.expect("every line can be asked about")).collect()
 }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use crate::support::binary::{Ran, assert_refused, check};
 use holdfast_check::bench::{Comparison, Measurement, Plan, Request, Search, Task};
-use holdfast_check::catalog::{families, find};
+use holdfast_check::catalog::{find, protocols};
 use serde_json::Value;
 
 const SMALL: &str = "asynchronous-failover";
@@ -125,16 +125,16 @@ fn measurements_are_recorded_and_written_between_markers() {
 
 #[test]
 fn the_default_plan_has_a_large_a_middle_and_a_small_scenario() {
-    let families = families();
+    let protocols = protocols();
     let plan = Plan::usual();
     assert_eq!(plan.comparisons.len(), 5);
     let has_invariants = |it: &Comparison| {
-        let claims = &find(&families, &it.scenario).expect("a scenario").claims;
+        let claims = &find(&protocols, &it.scenario).expect("a scenario").claims;
         claims.iter().any(|(property, _)| property.name == "quorums-intersect")
     };
     assert!(plan.comparisons.iter().any(has_invariants));
     for Comparison { scenario, .. } in plan.comparisons {
-        assert!(find(&families, &scenario).is_ok(), "{scenario}");
+        assert!(find(&protocols, &scenario).is_ok(), "{scenario}");
     }
 }
 

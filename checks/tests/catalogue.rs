@@ -4,25 +4,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_check::catalog::Setting;
-use holdfast_check::catalog::{AnyScenario, Family, entries, families};
+use holdfast_check::catalog::{AnyProtocol, AnyScenario, entries, protocols};
 use holdfast_check::literature;
 use holdfast_check::verdict::{Kind, Statement};
 use holdfast_models::cluster::Verdict;
 
 use crate::support::files::assert_none;
 
-/// The known facts that a family has to cover, or to leave out with a reason.
-fn known_rows(family: &str) -> BTreeSet<String> {
+/// The known facts that a protocol has to cover, or to leave out with a reason.
+fn known_rows(protocol: &str) -> BTreeSet<String> {
     let rows = |letter: char, numbers: std::ops::RangeInclusive<u8>, except: &[u8]| {
         let numbers = numbers.filter(|number| !except.contains(number));
         BTreeSet::from_iter(numbers.map(|number| format!("{letter}{number:02}")))
     };
-    match family {
+    match protocol {
         // A48 and D09 are unused.
         "single-leader" => &rows('A', 1..=68, &[48]) | &rows('D', 1..=10, &[4, 5, 9]),
         // C04, C07, C13, C21 and C26 are unused.
         "leaderless" => &rows('C', 1..=43, &[4, 7, 13, 21, 26]) | &rows('D', 1..=5, &[2]),
-        // B06, B16, B36 and B49 are unused. The other rows below B18 belong to the next families.
+        // B06, B16, B36 and B49 are unused. The other rows below B18 belong to the next protocols.
         "multi-leader" => {
             let mut known = &rows('B', 18..=60, &[36, 49]) | &rows('D', 1..=7, &[2, 5]);
             known.insert("B24c".to_owned());
@@ -70,25 +70,25 @@ fn claim(entry: &AnyScenario, name: &str, wanted: fn(Verdict) -> bool) -> bool {
 
 #[test]
 fn names_are_unique_and_in_kebab_case() {
-    let families = families();
+    let protocols = protocols();
     let mut seen = BTreeSet::new();
-    for entry in entries(&families) {
+    for entry in entries(&protocols) {
         assert!(is_kebab_case(entry.name), "{}", entry.name);
         assert!(seen.insert(entry.name), "two scenarios are called {}", entry.name);
     }
-    for family in &families {
-        for name in family.safeguards().iter().copied().chain([family.name]) {
+    for protocol in &protocols {
+        for name in protocol.safeguards().iter().copied().chain([protocol.name]) {
             assert!(is_kebab_case(name), "{name}");
         }
     }
 }
 
 #[test]
-fn a_property_has_the_same_statement_in_all_scenarios_of_a_family() {
-    for family in families() {
+fn a_property_has_the_same_statement_in_all_scenarios_of_a_protocol() {
+    for protocol in protocols() {
         let mut known: BTreeMap<_, Statement> = BTreeMap::new();
-        let listed = family.properties.iter().copied();
-        let claimed = family.entries().flat_map(|entry| entry.claims.iter().map(|claim| claim.0));
+        let listed = protocol.properties.iter().copied();
+        let claimed = protocol.entries().flat_map(|entry| entry.claims.iter().map(|claim| claim.0));
         for statement in listed.chain(claimed) {
             assert!(is_kebab_case(statement.name), "{}", statement.name);
             assert!(statement.sentence.ends_with('.'), "{}", statement.sentence);
@@ -102,9 +102,9 @@ fn a_property_has_the_same_statement_in_all_scenarios_of_a_family() {
 
 #[test]
 fn every_scenario_has_a_question_of_its_own() {
-    let families = families();
+    let protocols = protocols();
     let mut seen: BTreeMap<_, &str> = BTreeMap::new();
-    for entry in entries(&families) {
+    for entry in entries(&protocols) {
         let words = entry.question.trim();
         assert!(words.ends_with('?') && words == entry.question, "{}: {words}", entry.name);
         // Questions are listed alone, so they must not refer to others.
@@ -118,7 +118,7 @@ fn every_scenario_has_a_question_of_its_own() {
 
 #[test]
 fn claims_fit_the_kind_of_their_property_and_are_unique() {
-    for entry in entries(&families()) {
+    for entry in entries(&protocols()) {
         let mut seen = BTreeSet::new();
         assert!(claims(entry).count() > 0, "{} claims nothing", entry.name);
         for (statement, verdict) in &entry.claims {
@@ -136,7 +136,7 @@ fn claims_fit_the_kind_of_their_property_and_are_unique() {
 
 #[test]
 fn every_scenario_has_a_witness() {
-    for entry in entries(&families()) {
+    for entry in entries(&protocols()) {
         let any = |wanted: Verdict| claims(entry).any(|(_, verdict)| verdict == wanted);
         let is_vacuous =
             any(Verdict::Holds) && !any(Verdict::Reached) && !any(Verdict::Unreachable);
@@ -146,29 +146,29 @@ fn every_scenario_has_a_witness() {
 
 #[test]
 fn every_known_fact_has_a_scenario_or_is_left_out_with_a_reason() {
-    for family in families() {
-        let known = known_rows(family.name);
+    for protocol in protocols() {
+        let known = known_rows(protocol.name);
         let decided: BTreeSet<_> =
-            family.entries().flat_map(|entry| entry.rows).map(|row| (*row).to_owned()).collect();
+            protocol.entries().flat_map(|entry| entry.rows).map(|row| (*row).to_owned()).collect();
         let left_out: BTreeSet<_> =
-            family.omissions.facts.iter().map(|(row, _)| (*row).to_owned()).collect();
+            protocol.omissions.facts.iter().map(|(row, _)| (*row).to_owned()).collect();
         let mut problems = Vec::new();
         for row in &known - &(&decided | &left_out) {
-            problems.push(format!("{}: no scenario decides {row}", family.name));
+            problems.push(format!("{}: no scenario decides {row}", protocol.name));
         }
         for row in &decided & &left_out {
-            problems.push(format!("{}: {row} is decided, and left out", family.name));
+            problems.push(format!("{}: {row} is decided, and left out", protocol.name));
         }
         for row in &(&decided | &left_out) - &known {
-            problems.push(format!("{}: {row} is no known row", family.name));
+            problems.push(format!("{}: {row} is no known row", protocol.name));
         }
         assert_eq!(
             left_out.len(),
-            family.omissions.facts.len(),
+            protocol.omissions.facts.len(),
             "{} leaves one out twice",
-            family.name
+            protocol.name
         );
-        for (row, why) in family.omissions.facts {
+        for (row, why) in protocol.omissions.facts {
             assert!(why.ends_with('.'), "why is {row} left out? {why}");
         }
         assert_none(&problems);
@@ -177,7 +177,7 @@ fn every_known_fact_has_a_scenario_or_is_left_out_with_a_reason() {
 
 #[test]
 fn no_scenario_names_a_row_twice() {
-    for entry in entries(&families()) {
+    for entry in entries(&protocols()) {
         let rows: BTreeSet<_> = entry.rows.iter().collect();
         assert_eq!(rows.len(), entry.rows.len(), "{}", entry.name);
     }
@@ -185,13 +185,13 @@ fn no_scenario_names_a_row_twice() {
 
 #[test]
 fn every_safeguard_has_a_scenario_that_fails_without_it() {
-    for family in families() {
-        for safeguard in family.safeguards() {
+    for protocol in protocols() {
+        for safeguard in protocol.safeguards() {
             let fails = |entry: &AnyScenario| {
                 entry.without() == [*safeguard]
                     && claims(entry).any(|(_, verdict)| is_violated(verdict))
             };
-            assert!(family.entries().any(fails), "{}: {safeguard}", family.name);
+            assert!(protocol.entries().any(fails), "{}: {safeguard}", protocol.name);
         }
     }
 }
@@ -199,15 +199,15 @@ fn every_safeguard_has_a_scenario_that_fails_without_it() {
 #[test]
 fn safeguards_have_twin_scenarios_that_differ_only_in_the_safeguard() {
     let mut problems = Vec::new();
-    for family in families() {
-        for safeguard in family.safeguards() {
-            let has_twin = has_twin(&family, safeguard);
-            let excused = WITHOUT_TWIN.contains(&(family.name, *safeguard));
+    for protocol in protocols() {
+        for safeguard in protocol.safeguards() {
+            let has_twin = has_twin(&protocol, safeguard);
+            let excused = WITHOUT_TWIN.contains(&(protocol.name, *safeguard));
             if has_twin && excused {
                 problems.push(format!("{safeguard} has a twin, and is listed as having none"));
             }
             if !has_twin && !excused {
-                problems.push(format!("{}: {safeguard} has no twin", family.name));
+                problems.push(format!("{}: {safeguard} has no twin", protocol.name));
             }
         }
     }
@@ -216,8 +216,8 @@ fn safeguards_have_twin_scenarios_that_differ_only_in_the_safeguard() {
 
 /// Whether some property is violated without `safeguard`, and holds in a scenario that only differs
 /// by having it.
-fn has_twin(family: &Family, safeguard: &str) -> bool {
-    let without = family.entries().filter(|entry| entry.without() == [safeguard]);
+fn has_twin(protocol: &AnyProtocol, safeguard: &str) -> bool {
+    let without = protocol.entries().filter(|entry| entry.without() == [safeguard]);
     without.into_iter().any(|without| {
         let violated = claims(without).filter(|(_, verdict)| is_violated(*verdict));
         let violated: Vec<_> = violated.map(|(statement, _)| statement.name).collect();
@@ -227,7 +227,7 @@ fn has_twin(family: &Family, safeguard: &str) -> bool {
                 && with.clients == without.clients
                 && with.settings() == others(without.settings())
         };
-        family.entries().filter(is_twin).any(|with| {
+        protocol.entries().filter(is_twin).any(|with| {
             violated.iter().any(|name| claim(with, name, |verdict| verdict == Verdict::Holds))
         })
     })
@@ -240,9 +240,9 @@ fn others(settings: &[Setting]) -> Vec<Setting> {
 
 #[test]
 fn every_property_is_claimed_somewhere() {
-    for family in families() {
-        let unclaimed = family.properties.iter().filter(|property| {
-            !family.entries().any(|entry| claim(entry, property.name, |_| true))
+    for protocol in protocols() {
+        let unclaimed = protocol.properties.iter().filter(|property| {
+            !protocol.entries().any(|entry| claim(entry, property.name, |_| true))
         });
         let problems: Vec<_> = unclaimed.map(|property| property.name.to_owned()).collect();
         assert_none(&problems);
@@ -252,21 +252,22 @@ fn every_property_is_claimed_somewhere() {
 #[test]
 fn every_property_is_violated_by_a_scenario_or_excused() {
     let mut problems = Vec::new();
-    for family in families() {
-        for property in &family.properties {
+    for protocol in protocols() {
+        for property in &protocol.properties {
             let is_violated =
-                family.entries().any(|entry| claim(entry, property.name, is_violated));
+                protocol.entries().any(|entry| claim(entry, property.name, is_violated));
             let excused =
-                family.omissions.never_violated.iter().any(|(name, _)| *name == property.name);
+                protocol.omissions.never_violated.iter().any(|(name, _)| *name == property.name);
             if !is_violated && !excused {
-                problems.push(format!("{}: nothing violates {}", family.name, property.name));
+                problems.push(format!("{}: nothing violates {}", protocol.name, property.name));
             }
             if is_violated && excused {
-                problems.push(format!("{}: {} is violated after all", family.name, property.name));
+                problems
+                    .push(format!("{}: {} is violated after all", protocol.name, property.name));
             }
         }
-        for (name, why) in family.omissions.never_violated {
-            assert!(family.properties.iter().any(|property| property.name == *name), "{name}");
+        for (name, why) in protocol.omissions.never_violated {
+            assert!(protocol.properties.iter().any(|property| property.name == *name), "{name}");
             assert!(why.ends_with('.'), "why is {name} never violated? {why}");
         }
     }
@@ -275,7 +276,8 @@ fn every_property_is_violated_by_a_scenario_or_excused() {
 
 #[test]
 fn the_literature_is_about_known_facts() {
-    let known: BTreeSet<_> = families().iter().flat_map(|family| known_rows(family.name)).collect();
+    let known: BTreeSet<_> =
+        protocols().iter().flat_map(|protocol| known_rows(protocol.name)).collect();
     for fact in literature::facts() {
         assert!(known.contains(fact), "{fact} is cited, and no family decides it");
     }

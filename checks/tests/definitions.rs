@@ -6,7 +6,7 @@ use std::fs;
 use std::path::Path;
 
 use clap::{Command, CommandFactory};
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{entries, protocols};
 use holdfast_check::command::CommandLine;
 
 use crate::support::binary::check;
@@ -18,17 +18,17 @@ type Names = BTreeMap<String, BTreeSet<String>>;
 
 /// All names that are accepted, by kind.
 fn accepted() -> Names {
-    let families = families();
+    let protocols = protocols();
     let mut names = Names::new();
     let mut add = |kind: &str, name: &str| {
         names.entry(kind.to_owned()).or_default().insert(name.to_owned());
     };
-    for family in &families {
-        [family.name].iter().chain(family.aliases).for_each(|name| add("families", name));
-        family.properties.iter().for_each(|property| add("properties", property.name));
-        family.safeguards().iter().for_each(|safeguard| add("safeguards", safeguard));
+    for protocol in &protocols {
+        [protocol.name].iter().chain(protocol.aliases).for_each(|name| add("families", name));
+        protocol.properties.iter().for_each(|property| add("properties", property.name));
+        protocol.safeguards().iter().for_each(|safeguard| add("safeguards", safeguard));
     }
-    for entry in entries(&families) {
+    for entry in entries(&protocols) {
         add("scenarios", entry.name);
         entry.rows.iter().for_each(|row| add("facts", row));
         for (statement, _) in &entry.claims {
@@ -76,9 +76,9 @@ fn listed(names: &Names) -> String {
 /// Every scenario with its definition and claims, in the order in which they are checked.
 fn definitions() -> String {
     let mut text = String::new();
-    for entry in entries(&families()) {
+    for entry in entries(&protocols()) {
         let (name, rows, tier) = (entry.name, entry.rows, entry.tier);
-        _ = writeln!(text, "{}: {}: {name} {rows:?} {tier:?}", entry.family, entry.section);
+        _ = writeln!(text, "{}: {}: {name} {rows:?} {tier:?}", entry.protocol, entry.section);
         _ = writeln!(text, "  {}\n  {}", entry.question, entry.put_as());
         _ = writeln!(text, "  {:?} {:?}", entry.environment.symmetry, entry.settings());
         for (statement, verdict) in &entry.claims {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_check::catalog::{entries, families, find};
+use holdfast_check::catalog::{entries, find, protocols};
 use holdfast_check::command::Limits;
 use holdfast_check::report::{Outcome, summary};
 use holdfast_check::scenarios::explore;
@@ -14,12 +14,12 @@ use crate::support::binary::{check, command};
 
 #[test]
 fn all_designs_face_the_same_faults_with_all_their_safeguards() {
-    let families = families();
-    let designs = Vec::from_iter(families.iter().flat_map(|it| &it.designs));
+    let protocols = protocols();
+    let designs = Vec::from_iter(protocols.iter().flat_map(|it| &it.designs));
     assert_eq!(designs.len(), 13);
     for trial in TRIALS.iter().map(|it| it.name) {
         let of =
-            |name| find(&families, &format!("design-{name}-{trial}")).expect("it is a scenario");
+            |name| find(&protocols, &format!("design-{name}-{trial}")).expect("it is a scenario");
         // Where convergence is checked in the fault-free period, retransmission happens there.
         let conditions = |name| (of(name).environment.with_repeats(0), of(name).clients);
         for design in &designs {
@@ -45,8 +45,8 @@ fn the_table_fits_its_terminal_and_is_withheld_after_a_failure() {
         summary(outcomes, Duration::ZERO, width, &mut out).expect("memory can be written");
         String::from_utf8(anstream::adapter::strip_bytes(&out).into_vec()).expect("it is text")
     };
-    let families = families();
-    let cells: Vec<_> = entries(&families).filter(|it| it.name.starts_with("design-")).collect();
+    let protocols = protocols();
+    let cells: Vec<_> = entries(&protocols).filter(|it| it.name.starts_with("design-")).collect();
     let mut wrong = cells[0].clone();
     wrong.claims[0].1 = Verdict::Unreachable;
     let mut outcomes = explore(cells, &Limits::default(), false);

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use crate::support::binary::{Ran, assert_contains, assert_refused, check};
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{entries, protocols};
 use holdfast_check::document::Records;
 use holdfast_models::cluster::Tier;
 use serde_json::Value;
@@ -88,8 +88,8 @@ fn documents_are_not_compared_with_truncated_searches() {
 
 #[test]
 fn an_unrecorded_thorough_scenario_is_reported_with_the_remedy() {
-    let families = families();
-    let thorough = entries(&families).find(|entry| entry.tier == Tier::Thorough);
+    let protocols = protocols();
+    let thorough = entries(&protocols).find(|entry| entry.tier == Tier::Thorough);
     let thorough = thorough.expect("something is thorough");
     let failure = Records::default().outcome(thorough).expect_err("nothing was recorded");
     for part in [thorough.name, "is missing", "check document --write --tier all"] {
@@ -99,8 +99,8 @@ fn an_unrecorded_thorough_scenario_is_reported_with_the_remedy() {
 
 #[test]
 fn documents_say_that_a_truncated_search_left_a_property_undecided() {
-    let families = families();
-    let thorough = entries(&families).find(|entry| entry.tier == Tier::Thorough);
+    let protocols = protocols();
+    let thorough = entries(&protocols).find(|entry| entry.tier == Tier::Thorough);
     let name = thorough.expect("something is thorough").name;
     let page = format!("<!-- generated: answers {name} -->\n<!-- end generated -->\n");
     let project = Project::new(&page);

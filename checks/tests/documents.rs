@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::support::binary::check;
 use crate::support::files::{assert_none, files, name, root, text};
 use clap::CommandFactory;
-use holdfast_check::catalog::{entries, families, family, find};
+use holdfast_check::catalog::{entries, find, find_protocol, protocols};
 use holdfast_check::command::{CommandLine, Limits};
 use holdfast_check::document::{Pages, REWRITE, Records};
 use holdfast_check::scenarios::explore;
@@ -110,19 +110,19 @@ fn is_word(word: &str, separator: char) -> bool {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn generated_sections_are_up_to_date() {
     assert!(root().join("README.md").exists(), "there is no README.md");
-    let families = families();
-    let pages = Pages::read(root(), &families).expect("the markers are right");
+    let protocols = protocols();
+    let pages = Pages::read(root(), &protocols).expect("the markers are right");
     assert!(pages.sections() > 0, "nothing is generated");
     let records = Records::read(root()).expect("the records can be read");
     let (quick, thorough): (Vec<_>, Vec<_>) =
-        pages.scenarios(&families).into_iter().partition(|entry| entry.tier == Tier::Quick);
+        pages.scenarios(&protocols).into_iter().partition(|entry| entry.tier == Tier::Quick);
     let recorded: Result<Vec<_>, _> =
         thorough.into_iter().map(|entry| records.outcome(entry)).collect();
     // Before exploring, since a missing record fails the test anyway.
     let recorded = recorded.unwrap_or_else(|failure| panic!("{failure}"));
     let mut outcomes = explore(quick, &Limits::default(), false);
     outcomes.extend(recorded);
-    let stale = pages.stale(&families, outcomes);
+    let stale = pages.stale(&protocols, outcomes);
     let sections = stale.iter().flat_map(|page| {
         let sections = page.sections.iter();
         sections.map(|(line, title)| format!("{}:{line}: {title}", name(&page.file)))
@@ -167,7 +167,7 @@ fn every_rule_of_a_handler_is_in_its_specification() {
 /// setting, to show what that is for.
 #[test]
 fn the_examples_of_a_specification_have_the_settings_of_its_rules() {
-    let (families, mut problems) = (families(), Vec::new());
+    let (protocols, mut problems) = (protocols(), Vec::new());
     let sizes = ["replicas", "members", "batch", "compact-after", "compact-keeping"];
     let changed = [
         ("query-without-write-back", "write-back"),
@@ -179,18 +179,18 @@ fn the_examples_of_a_specification_have_the_settings_of_its_rules() {
     let examples = Vec::from_iter(pages.split("<!-- generated: counterexample ").skip(1));
     assert!(examples.len() >= 12, "{}", examples.len());
     for scenario in examples.iter().filter_map(|rest| rest.split(' ').next()) {
-        let entry = find(&families, scenario).expect(scenario);
-        let family = family(&families, entry.family).expect(scenario);
+        let entry = find(&protocols, scenario).expect(scenario);
+        let protocol = find_protocol(&protocols, entry.protocol).expect(scenario);
         let replicas = (0..3).map(|id| format!("[[replicas]]\nid = {id}\npeers = \"a:1\"\n"));
-        let head = format!("name = \"a\"\nkey = \"a\"\nprotocol = \"{}\"\n", family.name);
+        let head = format!("name = \"a\"\nkey = \"a\"\nprotocol = \"{}\"\n", protocol.name);
         let file = head + &replicas.collect::<String>();
         let nodes = holdfast_check::cluster_file::settings(
-            family,
+            protocol,
             &Source::new(Path::new("a"), &file),
             &[],
         );
         let nodes = nodes.expect("the file is valid").expect("nodes run the protocol");
-        let nodes = family.configured(nodes.into_iter().map(|it| (it.flag.to_owned(), it.value)));
+        let nodes = protocol.configured(nodes.into_iter().map(|it| (it.flag.to_owned(), it.value)));
         let (nodes, own) = (nodes.expect("the defaults are valid").settings(), &entry.settings());
         let differing =
             nodes.iter().chain(*own).filter(|it| nodes.contains(it) != own.contains(it));
@@ -203,7 +203,7 @@ fn the_examples_of_a_specification_have_the_settings_of_its_rules() {
 
 #[test]
 fn every_mentioned_scenario_and_property_exists() {
-    let families = families();
+    let protocols = protocols();
     // The foundation of every scenario, a meaning for the judge, features of packages, a program,
     // and a file on disk.
     let others = [
@@ -221,21 +221,21 @@ fn every_mentioned_scenario_and_property_exists() {
     ];
     let mut known: BTreeSet<String> = others.map(str::to_owned).into();
     known.extend(INVARIANTS.iter().map(|invariant| invariant.name.to_owned()));
-    for family in &families {
-        known.insert(family.name.to_owned());
-        known.extend(family.name.strip_prefix("multi-leader-").map(str::to_owned));
-        known.extend(family.designs.iter().map(|it| it.name.to_owned()));
-        known.extend(family.safeguards().iter().map(|it| (*it).to_owned()));
-        for choice in family.choices().into_iter().flatten() {
+    for protocol in &protocols {
+        known.insert(protocol.name.to_owned());
+        known.extend(protocol.name.strip_prefix("multi-leader-").map(str::to_owned));
+        known.extend(protocol.designs.iter().map(|it| it.name.to_owned()));
+        known.extend(protocol.safeguards().iter().map(|it| (*it).to_owned()));
+        for choice in protocol.choices().into_iter().flatten() {
             known.insert(choice.name.to_owned());
             known.extend(choice.value);
         }
-        known.extend(family.theorems.iter().map(|theorem| theorem.name.to_owned()));
-        known.extend(family.properties.iter().map(|property| property.name.to_owned()));
-        let single_replica = family.single_replica_cases();
+        known.extend(protocol.theorems.iter().map(|theorem| theorem.name.to_owned()));
+        known.extend(protocol.properties.iter().map(|property| property.name.to_owned()));
+        let single_replica = protocol.single_replica_cases();
         let claims = single_replica.iter().flat_map(|scenario| &scenario.claims);
         known.extend(claims.map(|(property, _)| property.name.to_owned()));
-        let Some(generated) = family.generated() else { continue };
+        let Some(generated) = protocol.generated() else { continue };
         known.extend(generated.features().into_iter().map(str::to_owned));
         let scenarios =
             ["", "election=pre-vote+read"].into_iter().flat_map(|it| generated.scenario(it));
@@ -243,7 +243,7 @@ fn every_mentioned_scenario_and_property_exists() {
             known.extend(scenario.claims.iter().map(|(property, _)| property.name.to_owned()));
         }
     }
-    for entry in entries(&families) {
+    for entry in entries(&protocols) {
         known.insert(entry.name.to_owned());
         known.extend(entry.claims.iter().map(|(property, _)| property.name.to_owned()));
         known.extend(entry.settings().iter().map(|setting| setting.value.clone()));
@@ -258,22 +258,22 @@ fn every_mentioned_scenario_and_property_exists() {
 
 #[test]
 fn every_scenario_property_and_theorem_in_a_command_exists() {
-    let (families, mut unknown, mut count) = (families(), Vec::new(), 0);
-    let theorems = Vec::from_iter(families.iter().flat_map(|it| it.theorems).map(|it| it.name));
+    let (protocols, mut unknown, mut count) = (protocols(), Vec::new(), 0);
+    let theorems = Vec::from_iter(protocols.iter().flat_map(|it| it.theorems).map(|it| it.name));
     // Placeholders such as SCENARIO are in capitals.
     let is_name = |word: &&str| word.starts_with(|c: char| c.is_ascii_lowercase());
     for Shown { place, words, .. } in commands().iter().filter(|it| !it.is_own) {
         let words = Vec::from_iter(words.iter().map(String::as_str).take_while(is_name));
         let exists = match words[..] {
             ["explain" | "explore", scenario, ref property @ ..] => {
-                let entry = find(&families, scenario);
+                let entry = find(&protocols, scenario);
                 entry.is_ok_and(|it| property.iter().all(|name| it.property(name).is_ok()))
-                    || RandomRuns::named(&families, scenario).is_some()
+                    || RandomRuns::named(&protocols, scenario).is_some()
                     // Only the command knows the cells of the table of designs.
                     || check(&[&["explain"], &words[1..]].concat()).code == 0
             }
             ["reenact", name, ..] => {
-                find(&families, name).is_ok() || holdfast_databases::products::find(name).is_some()
+                find(&protocols, name).is_ok() || holdfast_databases::products::find(name).is_some()
             }
             ["prove", theorem] => theorems.contains(&theorem),
             _ => continue,
@@ -466,14 +466,14 @@ fn every_page_that_code_names_exists() {
 
 #[test]
 fn the_listings_of_the_site_can_be_generated() -> std::io::Result<()> {
-    let (site, families) = (tempfile::tempdir()?, families());
+    let (site, protocols) = (tempfile::tempdir()?, protocols());
     let page = text(&root().join("spec-docs/specification/evidence.md"));
     let page = page
         .replace(" -->", " -->\n<!-- end generated -->")
         .replace("<!-- site:", "<!-- generated:");
     std::fs::write(site.path().join("README.md"), page)?;
     std::os::unix::fs::symlink(root().join("models"), site.path().join("models"))?;
-    let pages = Pages::read(site.path(), &families).expect("the markers are right");
-    assert_eq!(pages.stale(&families, Vec::new())[0].sections.len(), 6 * 3);
+    let pages = Pages::read(site.path(), &protocols).expect("the markers are right");
+    assert_eq!(pages.stale(&protocols, Vec::new())[0].sections.len(), 6 * 3);
     Ok(())
 }

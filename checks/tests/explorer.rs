@@ -6,7 +6,7 @@ use std::net::{TcpListener, TcpStream};
 use std::thread;
 use std::time::Duration;
 
-use holdfast_check::catalog::{AnyScenario, entries, families};
+use holdfast_check::catalog::{AnyScenario, entries, protocols};
 use holdfast_check::report::known_for;
 use holdfast_models::cluster::{Cluster, Verdict, preparation};
 use holdfast_models::single_leader::scenarios::SECTIONS;
@@ -58,7 +58,7 @@ fn discovery<'a>(properties: &'a Value, name: &str) -> Option<&'a str> {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_counterexample_of_each_protocol_is_shown_on_both_pages() {
     let Some(mut browser) = Browser::start() else { return };
-    for family in families() {
+    for protocol in protocols() {
         let counterexample = |entry: &AnyScenario| match entry.claims[known_for(entry)] {
             (property, Verdict::Violated { steps: steps @ 4.. }) if property.kind.is_safety() => {
                 Some((steps, entry.name, property.name))
@@ -66,8 +66,8 @@ fn a_counterexample_of_each_protocol_is_shown_on_both_pages() {
             _ => None,
         };
         // After a preparation, a short counterexample may leave no step to choose.
-        let all = family.entries().filter(|it| preparation(it.clients).is_empty());
-        let (_, scenario, property) = all.filter_map(counterexample).min().expect(family.name);
+        let all = protocol.entries().filter(|it| preparation(it.clients).is_empty());
+        let (_, scenario, property) = all.filter_map(counterexample).min().expect(protocol.name);
         browser.assert_counterexample(&served(scenario), property);
     }
 }
@@ -219,14 +219,14 @@ fn the_address_of_the_list_holds_its_filter_in_a_narrow_window_too() {
 
 #[test]
 fn a_trial_is_answered_by_the_property_that_it_asks_about() {
-    let families = families();
+    let protocols = protocols();
     for (scenario, property) in [
         ("design-sloppy-quorums-write", "no-acknowledged-write-is-lost"),
         ("design-asynchronous-lost-machine", "no-acknowledged-write-is-lost"),
         ("design-synchronous-lost-machine", "every-key-stays-writable"),
         ("design-majority-skewed-read", "regular"),
     ] {
-        let entry = entries(&families).find(|it| it.name == scenario).expect("it exists");
+        let entry = entries(&protocols).find(|it| it.name == scenario).expect("it exists");
         assert_eq!(entry.claims[known_for(entry)].0.name, property, "{scenario}");
     }
 }
@@ -362,8 +362,8 @@ fn a_changed_row_says_if_it_is_not_a_checked_design() {
 #[test]
 fn a_step_property_stays_violated_after_the_step_that_broke_it() {
     let Some(mut browser) = Browser::start() else { return };
-    let (families, property) = (families(), "acknowledged-positions-never-decrease");
-    let violating = entries(&families).filter_map(|entry| {
+    let (protocols, property) = (protocols(), "acknowledged-positions-never-decrease");
+    let violating = entries(&protocols).filter_map(|entry| {
         let at = entry.property(property).ok()?;
         let Verdict::Violated { steps } = entry.claims[at].1 else { return None };
         Some((entry.tier, steps, entry.name))

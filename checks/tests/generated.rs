@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use holdfast_check::catalog::{families, family, find};
+use holdfast_check::catalog::{find, find_protocol, protocols};
 use holdfast_cluster::Tier;
 use serde_json::Value;
 
@@ -11,10 +11,10 @@ use crate::support::supervised::assert_agrees_with_stateright;
 
 #[test]
 fn the_six_protocols_of_nodes_have_worlds_with_all_their_settings() {
-    let families = families();
-    let generated = families.iter().filter_map(|family| Some((family, family.generated()?)));
+    let protocols = protocols();
+    let generated = protocols.iter().filter_map(|protocol| Some((protocol, protocol.generated()?)));
     assert_eq!(generated.count(), 6);
-    let features = family(&families, "single-leader").expect("it is built").generated();
+    let features = find_protocol(&protocols, "single-leader").expect("it is built").generated();
     let features = features.expect("nodes run it").features();
     for wanted in ["join", "put-back", "five-minority", "election=majority", "leaving=hands-over"] {
         assert!(features.contains(&wanted), "{wanted}: {features:?}");
@@ -23,8 +23,8 @@ fn the_six_protocols_of_nodes_have_worlds_with_all_their_settings() {
 
 #[test]
 fn a_plan_accounts_for_every_pair_and_is_always_the_same() {
-    let families = families();
-    let generated = family(&families, "locking").expect("it is built").generated();
+    let protocols = protocols();
+    let generated = find_protocol(&protocols, "locking").expect("it is built").generated();
     let [plan, again] =
         [(); 2].map(|()| generated.as_ref().expect("nodes run it").plan(Tier::Quick));
     let of = &plan.coverage;
@@ -40,8 +40,8 @@ fn a_plan_accounts_for_every_pair_and_is_always_the_same() {
 
 #[test]
 fn a_world_has_the_settings_of_nodes_and_promises_progress() {
-    let families = families();
-    let scenario = find(&families, "single-leader:crash").expect("it has that feature");
+    let protocols = protocols();
+    let scenario = find(&protocols, "single-leader:crash").expect("it has that feature");
     let settings: Vec<_> =
         scenario.settings().iter().map(|it| (it.flag, it.value.as_str())).collect();
     let of_nodes = [
@@ -54,7 +54,7 @@ fn a_world_has_the_settings_of_nodes_and_promises_progress() {
     for property in ["makes-progress", "no-acknowledged-update-is-lost", "everything-happens"] {
         assert!(scenario.property(property).is_ok(), "{property}");
     }
-    let asynchronous = find(&families, "single-leader:failover+ack=async").expect("nodes run it");
+    let asynchronous = find(&protocols, "single-leader:failover+ack=async").expect("nodes run it");
     assert!(asynchronous.property("no-acknowledged-update-is-lost").is_err());
 }
 

@@ -167,11 +167,11 @@ fn the_checked_designs_have_the_rows_of_the_table_and_the_defaults_and_no_hazard
 #[test]
 fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
     fn wrong<P: Defined + Deployed>() -> Vec<String> {
-        let (deployment, families) = (Deployment::<P>::of(), holdfast_check::catalog::families());
-        let family =
-            holdfast_check::catalog::family(&families, P::definition().name).expect("it is built");
+        let (deployment, protocols) = (Deployment::<P>::of(), holdfast_check::catalog::protocols());
+        let protocol = holdfast_check::catalog::find_protocol(&protocols, P::definition().name)
+            .expect("it is built");
         let (generated, table) =
-            (family.generated().expect("nodes run it"), <P as Configured>::table());
+            (protocol.generated().expect("nodes run it"), <P as Configured>::table());
         let mut missing = Vec::from_iter(P::CHECKED.designs.iter().chain(P::CHECKED.presets));
         let is_preset = |of: &CheckedDesign| P::CHECKED.presets.iter().any(|it| it.name == of.name);
         let mut wrong = Vec::new();
@@ -182,7 +182,7 @@ fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
                 Vec::from_iter(run.settings().iter().map(|it| (it.flag, it.value.as_str())));
             let policy = table.read(chosen).expect("the settings were printed");
             if !is_checked(
-                (P::definition(), &run.protocol),
+                (P::definition(), &run.cluster.protocol),
                 &Conditions::of(run.environment, run.clients),
             ) {
                 wrong.push(format!("{}: {:?}", run.name, deployment.unchecked(&policy)));
@@ -206,7 +206,7 @@ fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
 /// The exception is Group Replication with `AFTER`, whose model nodes refuse.
 #[test]
 fn every_product_is_a_checked_design_or_a_preset() {
-    let (families, mut unlisted) = (holdfast_check::catalog::families(), BTreeSet::new());
+    let (protocols, mut unlisted) = (holdfast_check::catalog::protocols(), BTreeSet::new());
     for product in PRODUCTS {
         let safest = product.safest.iter().map(|it| (it.0.to_owned(), it.1.to_owned()));
         for chosen in [Chosen::new(product, []), Chosen::new(product, safest)] {
@@ -216,10 +216,11 @@ fn every_product_is_a_checked_design_or_a_preset() {
             });
             let all = changed.chain([chosen.clone()]);
             for translation in all.filter_map(|it| (product.translate)(&it).ok()) {
-                let family = holdfast_check::catalog::family(&families, translation.family);
-                let configuration = family.expect("it is built").configured(translation.pairs());
+                let protocol =
+                    holdfast_check::catalog::find_protocol(&protocols, translation.protocol);
+                let configuration = protocol.expect("it is built").configured(translation.pairs());
                 let unchecked = configuration.ok().and_then(|it| it.unchecked());
-                let is_refused = translation.family.ends_with("certification")
+                let is_refused = translation.protocol.ends_with("certification")
                     && translation.pairs().any(|it| it == ("ack-means", "applied"));
                 if !is_refused && unchecked.is_some_and(|it| it.preset.is_none()) {
                     unlisted.insert(format!("{}: {}", product.name, translation.words().join(" ")));
@@ -340,13 +341,13 @@ fn leaderless_nodes_warn_that_they_do_not_converge_without_anti_entropy() {
 #[test]
 fn warnings_name_a_setting_and_a_counterexample_and_defaults_get_no_other() {
     fn wrong<P: Defined + Deployed>() -> Vec<String> {
-        let (deployment, families) = (Deployment::<P>::of(), holdfast_check::catalog::families());
+        let (deployment, protocols) = (Deployment::<P>::of(), holdfast_check::catalog::protocols());
         let defaults = (1..=7).filter_map(|nodes| deployment.read(nodes, &[]).ok());
         let mut wrong: Vec<_> = defaults.flat_map(|usual| usual.gives_up()).collect();
         wrong.retain(|it| it.property != CONVERGENCE);
         let is_violated = |(_, verdict): &(_, Verdict)| matches!(verdict, Verdict::Violated { .. });
         for warning in pairs::<P>(3).iter().flat_map(|(_, policy)| policy.gives_up()) {
-            let entry = holdfast_check::catalog::find(&families, warning.scenario);
+            let entry = holdfast_check::catalog::find(&protocols, warning.scenario);
             let is_known = deployment.settings().iter().any(|it| it.name == warning.setting);
             if !is_known || !entry.is_ok_and(|entry| entry.claims.iter().any(is_violated)) {
                 wrong.push(warning);

@@ -113,21 +113,21 @@ fn the_architecture_names_every_package() {
 }
 
 #[test]
-fn every_family_has_a_document_and_a_folder() {
-    for family in holdfast_check::catalog::families() {
+fn every_protocol_has_a_document_and_a_folder() {
+    for protocol in holdfast_check::catalog::protocols() {
         // An architecture with several protocols has a folder of packages.
-        let package = match family.name.strip_prefix("multi-leader") {
+        let package = match protocol.name.strip_prefix("multi-leader") {
             Some("") => "multi-leader/convergent".to_owned(),
             Some(name) => format!("multi-leader/{}", name.trim_start_matches('-')),
-            None => family.name.to_owned(),
+            None => protocol.name.to_owned(),
         };
         let folder = root().join("models").join(package);
-        assert!(folder.is_dir(), "{} has no package", family.name);
+        assert!(folder.is_dir(), "{} has no package", protocol.name);
         let document = root()
             .join("spec-docs/specification")
             .join(folder.file_name().expect("it has a name"))
             .with_extension("md");
-        assert!(document.is_file(), "{} has no document", family.name);
+        assert!(document.is_file(), "{} has no document", protocol.name);
     }
 }
 
@@ -239,8 +239,8 @@ fn has_example(text: &str) -> bool {
     fences.step_by(2).any(|language| !["text", "toml", "console"].contains(&language.trim()))
 }
 
-/// Each handwritten mutant replaces text that occurs once, and the mutants of a family have unique
-/// names.
+/// Each handwritten mutant replaces text that occurs once, and the mutants of a protocol have
+/// unique names.
 #[test]
 fn every_seeded_fault_matches_the_sources_once() {
     let (mut problems, mut count) = (Vec::new(), 0);

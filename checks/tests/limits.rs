@@ -3,7 +3,7 @@
 use std::thread;
 use std::time::Duration;
 
-use holdfast_check::catalog::{families, find};
+use holdfast_check::catalog::{find, protocols};
 use holdfast_check::explore::{Cause, End, Patience, SearchOptions, Sought, Supervisor};
 
 const MINUTE: Duration = Duration::from_mins(1);
@@ -11,8 +11,8 @@ const AT_ONCE: Duration = Duration::ZERO;
 
 #[test]
 fn a_violation_shortens_the_time_limit_of_all_searches() {
-    let families = families();
-    let large = find(&families, "majority-on-lazy-disks").expect("the table has it");
+    let protocols = protocols();
+    let large = find(&protocols, "majority-on-lazy-disks").expect("the table has it");
     let supervisor = Supervisor::new(4 << 30);
     let patience = Patience { time: MINUTE, once_violated: AT_ONCE };
     let unhurried = supervisor.watch(MINUTE);
@@ -32,8 +32,8 @@ fn a_violation_shortens_the_time_limit_of_all_searches() {
 
 #[test]
 fn a_paused_search_explores_nothing_until_it_goes_on_or_is_stopped() {
-    let families = families();
-    let small = find(&families, "asynchronous-failover").expect("the table has it");
+    let protocols = protocols();
+    let small = find(&protocols, "asynchronous-failover").expect("the table has it");
     let supervisor = Supervisor::new(4 << 30);
     let unpaused = small.cluster.explore(
         &Sought::Everything,
@@ -65,8 +65,8 @@ fn a_paused_search_explores_nothing_until_it_goes_on_or_is_stopped() {
 
 #[test]
 fn a_search_reports_the_states_of_each_replica() {
-    let families = families();
-    let small = find(&families, "asynchronous-failover").expect("the table has it");
+    let protocols = protocols();
+    let small = find(&protocols, "asynchronous-failover").expect("the table has it");
     let handle = Supervisor::new(4 << 30).watch(MINUTE);
     let states =
         small.cluster.explore(&Sought::Everything, SearchOptions::default(), &handle).states;

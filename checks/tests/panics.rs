@@ -4,7 +4,7 @@
 use crate::support::binary::assert_contains;
 use crate::support::fragile::{Fragile, Where, cluster};
 use crate::support::supervised::{erased, nearest, searched, supervised};
-use holdfast_check::catalog::{families, find};
+use holdfast_check::catalog::{find, protocols};
 use holdfast_check::command::Limits;
 use holdfast_check::explore::{End, Engine, Exploration, SearchOptions, Trace};
 use holdfast_check::report::{Format, status, write};
@@ -166,11 +166,11 @@ fn a_search_for_the_nearest_reports_a_panic_too() {
 
 #[test]
 fn every_report_of_a_panic_says_so() {
-    let families = families();
-    let usual = find(&families, "asynchronous-failover").expect("the table has it");
+    let protocols = protocols();
+    let usual = find(&protocols, "asynchronous-failover").expect("the table has it");
     let cluster = cluster(Where::SecondRequest, vec![ANSWERED]);
     let mut entry = usual.with_cluster(erased(&cluster));
-    let definition = Definition::<Fragile>::new(usual.family, &[], |_, _| panic!("nobody asks"));
+    let definition = Definition::<Fragile>::new(usual.protocol, &[], |_, _| panic!("nobody asks"));
     entry.definition = Box::leak(Box::new(definition.erased()));
     entry.claims = vec![(Statement::of(&entry.properties[0]), Verdict::Reached)];
     let outcomes = explore(vec![usual, &entry], &Limits::default(), false);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::process::Command;
 
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{entries, protocols};
 use holdfast_check::statements;
 use holdfast_check::statements::Fate;
 use holdfast_models::cluster::Verdict;
@@ -39,9 +39,9 @@ const NOTHING_IS_COMMITTED: Theorem = Theorem {
 #[test]
 fn states_refute_a_wrong_statement_and_no_proved_one() {
     let mut tried = 0;
-    for family in families() {
-        for theorem in family.theorems {
-            let Some(trial) = statements::tried(&family, theorem, 300) else { continue };
+    for protocol in protocols() {
+        for theorem in protocol.theorems {
+            let Some(trial) = statements::tried(&protocol, theorem, 300) else { continue };
             assert!(trial.explored.len() > 1, "{}: {:?}", theorem.name, trial.explored);
             for (statement, fate) in trial.statements {
                 let is_refuted = matches!(fate, Fate::Refuted { .. });
@@ -52,9 +52,9 @@ fn states_refute_a_wrong_statement_and_no_proved_one() {
     }
     assert!(tried > 6, "only {tried} statements were tried");
 
-    let families = families();
-    let family = families.iter().find(|family| family.name == "single-leader");
-    let trial = statements::tried(family.expect("it is listed"), &NOTHING_IS_COMMITTED, 3_000);
+    let protocols = protocols();
+    let protocol = protocols.iter().find(|protocol| protocol.name == "single-leader");
+    let trial = statements::tried(protocol.expect("it is listed"), &NOTHING_IS_COMMITTED, 3_000);
     let [(_, Fate::Refuted { trace, broken_for, .. })] =
         &trial.expect("states show it").statements[..]
     else {
@@ -67,8 +67,8 @@ fn states_refute_a_wrong_statement_and_no_proved_one() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn every_theorem_is_proved_and_needs_each_of_its_safeguards() {
-    let families = families();
-    let theorems: Vec<_> = families.iter().flat_map(|family| family.theorems).collect();
+    let protocols = protocols();
+    let theorems: Vec<_> = protocols.iter().flat_map(|protocol| protocol.theorems).collect();
     assert!(theorems.len() > 2, "only {} theorems", theorems.len());
     for theorem in theorems {
         let proof = theorem.prove(None, 2);
@@ -110,9 +110,9 @@ fn z3_confirms_the_obligations_and_refutes_a_wrong_one() {
     let answers = |name: &str| {
         ran(Command::new("z3").arg("-T:600").arg(folder.path().join(format!("{name}.smt2")))).out
     };
-    let families = families();
+    let protocols = protocols();
     let slowest = ["in-sync-set", "joint-consensus", "raft", "raft-recovery"];
-    let theorems = families.iter().flat_map(|family| family.theorems);
+    let theorems = protocols.iter().flat_map(|protocol| protocol.theorems);
     for theorem in theorems.filter(|it| takes_the_slowest() || !slowest.contains(&it.name)) {
         assert_eq!(
             answers(theorem.name),
@@ -138,9 +138,9 @@ fn z3_confirms_the_obligations_and_refutes_a_wrong_one() {
 /// A scenario that violates a guarantee has a configuration or faults that no theorem covers.
 #[test]
 fn no_scenario_contradicts_a_theorem() {
-    let families = families();
+    let protocols = protocols();
     let mut covered = BTreeSet::new();
-    for entry in entries(&families) {
+    for entry in entries(&protocols) {
         for (property, theorem) in &entry.proved() {
             let claim = entry.claims.iter().find(|(statement, _)| statement.name == *property);
             let (_, verdict) = claim.expect("only claimed properties are listed");
@@ -194,8 +194,8 @@ fn a_theorem_defines_its_terms_and_then_lists_its_statements_under_headings() {
 
 #[test]
 fn every_statement_is_under_exactly_one_heading() {
-    for family in families() {
-        for theorem in family.theorems {
+    for protocol in protocols() {
+        for theorem in protocol.theorems {
             let mut listed: Vec<_> =
                 theorem.sections().into_iter().flat_map(|(_, statements)| statements).collect();
             let mut all = theorem.statements();

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use holdfast_check::catalog::{Configuration, families, family};
+use holdfast_check::catalog::{Configuration, find_protocol, protocols};
 use holdfast_check::command::Limits;
 use holdfast_check::explore::{SearchOptions, Sought, Supervisor};
 use holdfast_scenarios::decision::Decision;
@@ -49,10 +49,11 @@ const FAULTS: [&str; 19] = [
 
 fn configured(words: &str) -> Configuration {
     let mut words = words.split(' ');
-    let families = families();
-    let family = family(&families, words.next().expect("it names one")).expect("it is built");
+    let protocols = protocols();
+    let protocol =
+        find_protocol(&protocols, words.next().expect("it names one")).expect("it is built");
     let settings = words.map(|word| word.split_once('=').expect("it has a value"));
-    family.configured(settings).unwrap_or_else(|why| panic!("{why}"))
+    protocol.configured(settings).unwrap_or_else(|why| panic!("{why}"))
 }
 
 /// The properties that are violated in the generated workloads of `configuration`, within a second
@@ -98,13 +99,13 @@ fn nothing_is_proved_where_a_lost_replica_takes_a_write_with_it() {
 #[test]
 fn no_theorem_is_cited_once_a_short_search_contradicts_one() {
     const KEPT: &str = "no-acknowledged-update-is-lost";
-    let (families, resources) = (families(), Limits::default().resources([].into_iter(), false));
-    let family = family(&families, "single-leader").expect("it is built");
+    let (protocols, resources) = (protocols(), Limits::default().resources([].into_iter(), false));
+    let protocol = find_protocol(&protocols, "single-leader").expect("it is built");
     // The proof of one configuration is claimed for another.
     let checked = |words: &str| {
-        let claimed = Decision::about(family, &configured(COVERED[0]), &[KEPT, "logs-match"]);
+        let claimed = Decision::about(protocol, &configured(COVERED[0]), &[KEPT, "logs-match"]);
         claimed
-            .and_then(|it| it.cross_checked(family, &configured(words), &resources))
+            .and_then(|it| it.cross_checked(protocol, &configured(words), &resources))
             .expect(words)
     };
     let right = checked(COVERED[0]);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use holdfast_check::catalog::{families, family, find};
+use holdfast_check::catalog::{find, find_protocol, protocols};
 use holdfast_check::explore::AnyCluster;
 use holdfast_check::verdict::Statement;
 use holdfast_cluster::{Cluster, Conditions, Property, Tier, Verdict};
@@ -19,7 +19,7 @@ use crate::support::binary::check;
 /// The drawn faults and requests in a cluster that lacks `safeguard`, with the reference as the
 /// only property.
 fn clusters_without(safeguard: Safeguard) -> impl Iterator<Item = (u64, AnyCluster)> {
-    let generated = family(&families(), "single-leader")
+    let generated = find_protocol(&protocols(), "single-leader")
         .expect("it is built")
         .generated()
         .expect("nodes run it");
@@ -62,8 +62,8 @@ fn the_reference_finds_missing_safeguards_with_a_short_trace_that_can_be_replaye
 /// These are the runs that users' protocols and libraries get.
 #[test]
 fn long_runs_find_ten_missing_safeguards_with_traces_of_at_most_forty_steps() {
-    let (families, mut found) = (families(), BTreeMap::new());
-    for entry in family(&families, "single-leader").expect("it is built").entries() {
+    let (protocols, mut found) = (protocols(), BTreeMap::new());
+    for entry in find_protocol(&protocols, "single-leader").expect("it is built").entries() {
         let is_deep = |(statement, verdict): &(Statement, Verdict)| {
             statement.kind.is_safety() && matches!(verdict, Verdict::Violated { steps: 10.. })
         };
@@ -84,8 +84,8 @@ fn long_runs_find_ten_missing_safeguards_with_traces_of_at_most_forty_steps() {
 
 #[test]
 fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
-    for family in families() {
-        let Some(generated) = family.generated() else { continue };
+    for protocol in protocols() {
+        let Some(generated) = protocol.generated() else { continue };
         let long_runs = (0..320).flat_map(|seed| generated.scenario(&format!("seed={seed}")));
         let sizes: BTreeSet<_> = long_runs.map(|it| it.cluster.columns()).collect();
         let drawn = generated.walked();
@@ -94,7 +94,7 @@ fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
         assert!(
             sizes.len() >= 7 && settings.len() >= 15 && checked >= 8,
             "{}: {sizes:?}, {}, {checked}",
-            family.name,
+            protocol.name,
             settings.len()
         );
     }
@@ -107,12 +107,12 @@ fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
 fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
     let list = include_str!("../../impl/tests/simulation/shapes.txt");
     let mut never_delivered = Vec::new();
-    for family in families() {
-        let Some(generated) = family.generated() else { continue };
-        let protocol = family.name.replace("multi-leader-", "multi-leader/");
+    for definition in protocols() {
+        let Some(generated) = definition.generated() else { continue };
+        let protocol = definition.name.replace("multi-leader-", "multi-leader/");
         let protocol = if protocol == "multi-leader" { protocol + "/convergent" } else { protocol };
         let mut missing: BTreeSet<_> = listed(list, &protocol).collect();
-        assert!(missing.len() > 20, "{} has no list", family.name);
+        assert!(missing.len() > 20, "{} has no list", definition.name);
         for seed in 0..RandomRuns::Drawn(generated.clone()).usual_count() {
             let drawn =
                 generated.scenario(&format!("seed={seed}")).expect("every seed has a scenario");
@@ -125,7 +125,7 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
             }
         }
         // A timer has no content to vary, so it is enough that a scenario of `check` fires it.
-        for entry in family.entries().filter(|entry| entry.tier == Tier::Quick) {
+        for entry in definition.entries().filter(|entry| entry.tier == Tier::Quick) {
             let is_timer = |shape: &&str| shape.starts_with("timer: ");
             if !missing.iter().any(is_timer) {
                 break;
@@ -141,7 +141,7 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
                 });
             }
         }
-        never_delivered.extend(missing.iter().map(|it| format!("{}: {it}", family.name)));
+        never_delivered.extend(missing.iter().map(|it| format!("{}: {it}", definition.name)));
     }
     assert!(
         never_delivered.is_empty(),
@@ -151,8 +151,8 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
 
 #[test]
 fn generated_scenarios_check_ttls() {
-    let families = families();
-    let scenario = find(&families, "single-leader:failover+ttl").expect("nodes run it");
+    let protocols = protocols();
+    let scenario = find(&protocols, "single-leader:failover+ttl").expect("nodes run it");
     assert!(
         ["answers-are-allowed", "final-reads-are-allowed"]
             .iter()

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use holdfast_check::catalog::{AnyScenario, Family, families};
+use holdfast_check::catalog::{AnyProtocol, AnyScenario, protocols};
 use holdfast_check::explore::{Resources, Storage};
 use holdfast_check::report::steps;
 use holdfast_check::schedule::{Allowance, Schedule, run};
@@ -36,14 +36,14 @@ fn told(entry: &AnyScenario, judgement: &Judgement) -> String {
 }
 
 /// The quick scenarios in which exactly one safeguard is off.
-fn quick(family: &Family) -> impl Iterator<Item = &AnyScenario> {
-    family.entries().filter(|entry| entry.tier == Tier::Quick && entry.without().len() == 1)
+fn quick(protocol: &AnyProtocol) -> impl Iterator<Item = &AnyScenario> {
+    protocol.entries().filter(|entry| entry.tier == Tier::Quick && entry.without().len() == 1)
 }
 
 /// The same scenario with all safeguards. It claims that what `entry` violates holds.
 fn safeguarded(entry: &AnyScenario) -> AnyScenario {
     let table = entry.definition.settings.as_ref().expect("it has settings");
-    let mut told = table.differences(&entry.protocol);
+    let mut told = table.differences(&entry.cluster.protocol);
     told.retain(|(name, _)| *name != WITHOUT);
     let protocol = table.choose(told.iter().map(|(name, value)| (*name, value.as_str())));
     let written = entry.definition.scenarios().find(|it| it.name == entry.name).expect(entry.name);
@@ -55,18 +55,18 @@ fn safeguarded(entry: &AnyScenario) -> AnyScenario {
 
 #[test]
 fn each_safeguard_is_off_in_a_quick_scenario() {
-    for family in families() {
-        for safeguard in family.safeguards() {
+    for protocol in protocols() {
+        for safeguard in protocol.safeguards() {
             let is_missing = |entry: &AnyScenario| entry.without().contains(safeguard);
-            assert!(quick(&family).any(is_missing), "{}: {safeguard}", family.name);
+            assert!(quick(&protocol).any(is_missing), "{}: {safeguard}", protocol.name);
         }
     }
 }
 
 #[test]
 fn violations_disappear_when_the_safeguard_is_on() {
-    let families = families();
-    let entries: Vec<_> = some(families.iter().flat_map(quick), 10);
+    let protocols = protocols();
+    let entries: Vec<_> = some(protocols.iter().flat_map(quick), 10);
     let safeguarded = Vec::from_iter(entries.iter().copied().map(safeguarded));
     let schedule =
         Schedule { resources: LIMITS, time: &|_| Allowance::Own(TIME), ends_early: false };

@@ -2,7 +2,7 @@
 //! with whole states.
 
 use crate::engine::random::naive;
-use crate::support::quick::{FAMILIES, ONE_IN, of_size};
+use crate::support::quick::{ONE_IN, PROTOCOLS, of_size};
 use crate::support::sample::least;
 use crate::support::supervised::counting;
 use holdfast_check::catalog::find;
@@ -39,7 +39,7 @@ fn a_naive_search_finds_as_many_states_and_no_shorter_trace() {
                 .collect()
         };
         let nearest = safety(found.found);
-        let entry = find(&FAMILIES, scenario.name).expect("the table has it");
+        let entry = find(&PROTOCOLS, scenario.name).expect("the table has it");
         // A trace begins with the stages that lead to the first state.
         let prepared = holdfast_models::cluster::preparation(scenario.clients).len();
         for threads in [1, 2] {

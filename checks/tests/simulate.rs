@@ -67,10 +67,10 @@ fn long_walks_have_hundreds_of_steps_and_keep_the_promises() {
 
 #[test]
 fn walks_of_default_settings_violate_no_guarantee() {
-    for family in holdfast_check::catalog::families() {
-        let walked = check(&["simulate", "--walks", "3", "--threads", "1", family.name]);
+    for protocol in holdfast_check::catalog::protocols() {
+        let walked = check(&["simulate", "--walks", "3", "--threads", "1", protocol.name]);
         let is_fine = walked.code == 0 || walked.out.ends_with(" 0 of them guaranteed\n");
-        assert!(is_fine, "{}: {}{}", family.name, walked.out, walked.err);
+        assert!(is_fine, "{}: {}{}", protocol.name, walked.out, walked.err);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_check::catalog::{families, family};
+use holdfast_check::catalog::{find_protocol, protocols};
 use serde_json::Value;
 
 use crate::support::binary::check;
@@ -14,8 +14,8 @@ const PROPERTY: &str = "steps-are-right";
 /// Otherwise a postcondition might hold only because the simulated peers never send some message.
 #[test]
 fn steps_are_right_in_whole_clusters_too() {
-    for family in families() {
-        let Some(generated) = family.generated() else { continue };
+    for protocol in protocols() {
+        let Some(generated) = protocol.generated() else { continue };
         let (mut scenarios, mut steps) = (generated.walked_judging(PROPERTY), 0);
         scenarios.retain(|it| it.property(PROPERTY).is_ok());
         for scenario in some(scenarios, 3) {
@@ -27,7 +27,7 @@ fn steps_are_right_in_whole_clusters_too() {
             assert!(walked.panicked.is_none(), "{}", scenario.name);
             steps += walked.steps;
         }
-        assert!(steps > 1_000, "{}: {steps} steps", family.name);
+        assert!(steps > 1_000, "{}: {steps} steps", protocol.name);
     }
 }
 
@@ -39,9 +39,9 @@ fn a_replica_alone_is_explored_as_stateright_explores_it() {
 
 #[test]
 fn each_protocol_of_nodes_has_every_size_and_every_setting() {
-    for family in families() {
-        let Some(generated) = family.generated() else { continue };
-        let names: Vec<_> = family.single_replica_cases().iter().map(|it| it.name).collect();
+    for protocol in protocols() {
+        let Some(generated) = protocol.generated() else { continue };
+        let names: Vec<_> = protocol.single_replica_cases().iter().map(|it| it.name).collect();
         assert_eq!(BTreeSet::from_iter(&names).len(), names.len(), "{names:?}");
         let sizes = (2..=7).map(|size| format!("-among-{size}"));
         let settings = generated
@@ -53,13 +53,13 @@ fn each_protocol_of_nodes_has_every_size_and_every_setting() {
             .chain(settings)
             .filter(|it| !names.iter().any(|name| name.contains(it)))
             .collect();
-        assert!(missing.is_empty(), "{}: {missing:?}", family.name);
+        assert!(missing.is_empty(), "{}: {missing:?}", protocol.name);
     }
 }
 
 #[test]
 fn a_run_reports_its_replicas_alone() {
-    let scenarios = family(&families(), "home-region").expect("it is built").alone().len();
+    let scenarios = find_protocol(&protocols(), "home-region").expect("it is built").alone().len();
     let ran = check(&["run", "home-region:alone", "--format", "json"]);
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
     let report: Value = serde_json::from_str(&ran.out).expect("it is JSON");

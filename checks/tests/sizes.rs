@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_check::catalog::{families, family};
+use holdfast_check::catalog::{find_protocol, protocols};
 use holdfast_cluster::erased::typed_input;
 use holdfast_contract::protocol::{Effects, Input, Readings};
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
@@ -53,7 +53,7 @@ impl<P: Defined> Step<'_, P> {
 type Limit<P> = (&'static str, fn(&Step<'_, P>) -> bool);
 
 fn assert_exceeded<P: Defined>(limits: &[Limit<P>]) {
-    let generated = family(&families(), P::definition().name)
+    let generated = find_protocol(&protocols(), P::definition().name)
         .ok()
         .and_then(|it| it.generated())
         .expect("nodes run it");

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_check::catalog::{AnyScenario, entries, families, find};
+use holdfast_check::catalog::{AnyScenario, entries, find, protocols};
 use holdfast_check::command::Limits;
 use holdfast_check::report::{Outcome, summary};
 use holdfast_check::scenarios::explore;
@@ -27,8 +27,8 @@ fn claiming_too_much(entry: &AnyScenario) -> AnyScenario {
 
 #[test]
 fn the_failure_comes_first_and_scenarios_with_the_same_cause_are_counted() {
-    let families = families();
-    let entry = |name| claiming_too_much(find(&families, name).expect("the table has it"));
+    let protocols = protocols();
+    let entry = |name| claiming_too_much(find(&protocols, name).expect("the table has it"));
     let (far, near) = (entry("leader-stops-waiting"), entry("asynchronous-failover"));
     let outcomes = explore(vec![&far, &near], &Limits::default(), false);
     let out = printed(&outcomes, 80);
@@ -49,8 +49,8 @@ fn the_failure_comes_first_and_scenarios_with_the_same_cause_are_counted() {
 
 #[test]
 fn the_first_line_tells_the_gravest_difference_and_the_others_follow() {
-    let families = families();
-    let mut entry = find(&families, "majority-elects-anybody").expect("the table has it").clone();
+    let protocols = protocols();
+    let mut entry = find(&protocols, "majority-elects-anybody").expect("the table has it").clone();
     let mut before = Vec::new();
     for (property, claim, first) in [
         (
@@ -77,9 +77,9 @@ fn the_first_line_tells_the_gravest_difference_and_the_others_follow() {
 
 #[test]
 fn names_stay_whole_and_lines_fit_on_a_narrow_terminal() {
-    let families = families();
+    let protocols = protocols();
     let names = ["asynchronous-failover", "updates-go-home"];
-    let entries = names.map(|name| find(&families, name).expect("the table has it"));
+    let entries = names.map(|name| find(&protocols, name).expect("the table has it"));
     let outcomes = explore(entries.to_vec(), &Limits::default(), false);
     for width in [40, 80, 120] {
         let out = printed(&outcomes, width);
@@ -94,8 +94,8 @@ fn names_stay_whole_and_lines_fit_on_a_narrow_terminal() {
 /// The summary of the scenario with the shortest known violation of `property`, if its row claimed
 /// that the property holds.
 fn surprised_by(property: &str) -> String {
-    let families = families();
-    let violating = entries(&families).filter_map(|entry| {
+    let protocols = protocols();
+    let violating = entries(&protocols).filter_map(|entry| {
         let at = entry.property(property).ok()?;
         let Verdict::Violated { steps } = entry.claims[at].1 else { return None };
         Some((entry.tier, steps, at, entry))
@@ -150,9 +150,9 @@ fn a_step_outside_the_proof_names_the_lines_of_its_mapping_and_its_guard() {
 
 #[test]
 fn a_shortened_report_keeps_every_step_of_its_trace() {
-    let families = families();
+    let protocols = protocols();
     let mut shortened = 0;
-    for entry in entries(&families).filter(|it| it.tier == Tier::Quick) {
+    for entry in entries(&protocols).filter(|it| it.tier == Tier::Quick) {
         let is_long = |(statement, verdict): &(Statement, Verdict)| matches!(verdict, Verdict::Violated { steps } if *steps >= 22 || statement.name == "replicas-recover");
         let Some(at) = entry.claims.iter().position(is_long) else { continue };
         let mut entry = entry.clone();

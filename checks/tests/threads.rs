@@ -1,7 +1,7 @@
 //! Tests that reports do not depend on the number of threads.
 
 use crate::support::supervised::{nearest, searched};
-use holdfast_check::catalog::{AnyScenario, families, find};
+use holdfast_check::catalog::{AnyScenario, find, protocols};
 use holdfast_check::explore::{Exploration, SearchOptions};
 
 /// Scenarios of several sections, with several kinds of faults and long traces. Most have more
@@ -24,9 +24,9 @@ fn explored(entry: &AnyScenario, threads: usize) -> Exploration {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn reports_of_several_threads_equal_those_of_one() {
-    let families = families();
+    let protocols = protocols();
     for name in SCENARIOS {
-        let entry = find(&families, name).expect("the table has it");
+        let entry = find(&protocols, name).expect("the table has it");
         let one = explored(entry, 1);
         let traces = one.traces.clone();
         let depth = one.depth.expect("one thread knows how deep it went");
@@ -49,9 +49,9 @@ fn reports_of_several_threads_equal_those_of_one() {
 
 #[test]
 fn the_nearest_violation_does_not_depend_on_threads() {
-    let families = families();
+    let protocols = protocols();
     for name in SCENARIOS {
-        let entry = find(&families, name).expect("the table has it");
+        let entry = find(&protocols, name).expect("the table has it");
         let everything = explored(entry, 2);
         let property = everything.traces.iter().position(Option::is_some).expect(name);
         let nearest = nearest(&entry.cluster, property);

@@ -9,7 +9,7 @@ use holdfast_models::cluster::{Action, Cluster, Verdict};
 use holdfast_models::single_leader::FIRST_LEADER;
 use holdfast_models::single_leader::scenarios::SECTIONS;
 
-use crate::support::quick::{FAMILIES, OUTCOMES};
+use crate::support::quick::{OUTCOMES, PROTOCOLS};
 
 /// Each checked property with its index in the scenario.
 fn judged() -> impl Iterator<Item = (&'static Outcome<'static>, usize, &'static Judged)> {
@@ -145,14 +145,15 @@ fn exactly_violations_and_witnesses_have_traces() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn every_message_timer_and_fault_occurs_in_a_scenario_or_is_excused() {
-    for family in FAMILIES.iter() {
-        let outcomes = OUTCOMES.iter().filter(|outcome| outcome.entry.family == family.name);
+    for protocol in PROTOCOLS.iter() {
+        let outcomes = OUTCOMES.iter().filter(|outcome| outcome.entry.protocol == protocol.name);
         let covered = covered(outcomes);
-        assert!(covered.len() > 20, "{}: coverage is counted", family.name);
+        assert!(covered.len() > 20, "{}: coverage is counted", protocol.name);
         for Covered { kind, steps, .. } in covered {
             let kind = kind.to_string();
-            let excused = family.omissions.never_exercised.iter().any(|(other, _)| *other == kind);
-            assert_eq!(steps == 0, excused, "{}: {kind}: {steps} steps", family.name);
+            let excused =
+                protocol.omissions.never_exercised.iter().any(|(other, _)| *other == kind);
+            assert_eq!(steps == 0, excused, "{}: {kind}: {steps} steps", protocol.name);
         }
     }
 }

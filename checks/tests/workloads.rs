@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use holdfast_check::catalog::variant::Variant;
-use holdfast_check::catalog::{families, find};
+use holdfast_check::catalog::{find, protocols};
 use holdfast_check::explore::{AnyCluster, Reductions, SearchOptions};
 use holdfast_cluster::consistency::History;
 use holdfast_cluster::erased::Erased;
@@ -29,7 +29,7 @@ pub(crate) fn reachable(cluster: &Cluster<Erased>) -> HashSet<State<Erased>> {
 }
 
 fn cluster(name: &str) -> Cluster<Erased> {
-    find(&families(), name).expect("a scenario").cluster.0.clone()
+    find(&protocols(), name).expect("a scenario").cluster.0.clone()
 }
 
 fn histories(name: &str) -> HashSet<History> {
@@ -109,15 +109,15 @@ fn a_choice_that_cannot_be_explored_is_refused() {
 fn a_scenario_without_a_successful_request_does_not_pass() {
     assert_eq!(check(&["run", "design-majority-calm-update@0"]).code, 0);
     assert_eq!(check(&["run", "design-majority-calm-update@1"]).code, 1);
-    assert!(find(&families(), "design-majority-calm-set@0").is_err());
+    assert!(find(&protocols(), "design-majority-calm-set@0").is_err());
 }
 
 #[test]
 fn each_workload_of_each_design_has_its_answers_checked_and_is_found_by_its_name() {
-    let families = families();
-    let designs = families.iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
-    for (family, design) in designs {
-        let variant = Variant::new(family, design, std::iter::empty()).expect("a design");
+    let protocols = protocols();
+    let designs = protocols.iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
+    for (protocol, design) in designs {
+        let variant = Variant::new(protocol, design, std::iter::empty()).expect("a design");
         let usual = variant.workloads(Depth::Usual);
         assert!(usual.iter().any(|it| it.selected("replicas-converge").is_some()), "{variant:?}");
         let [thorough, deeper] = [Depth::Thorough, Depth::Deeper].map(|it| variant.workloads(it));
@@ -127,7 +127,7 @@ fn each_workload_of_each_design_has_its_answers_checked_and_is_found_by_its_name
         );
         for entry in usual.iter().chain(&thorough).chain(deeper.first()) {
             assert!(entry.selected("answers-are-allowed").is_some(), "{}", entry.name);
-            assert_eq!(find(&families, entry.name).expect("a scenario").put_as(), entry.put_as());
+            assert_eq!(find(&protocols, entry.name).expect("a scenario").put_as(), entry.put_as());
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Finds the scenarios whose settings are like those of a product, so that `check list postgresql`
 //! can show them.
 
-use holdfast_scenarios::catalog::{AnyScenario, Family, Setting, entries, family};
+use holdfast_scenarios::catalog::{AnyProtocol, AnyScenario, Setting, entries, find_protocol};
 
 use crate::products::{Chosen, Product, answers};
 
@@ -9,18 +9,21 @@ use crate::products::{Chosen, Product, answers};
 const TELLING: [&str; 8] =
     ["ack", "election", "register", "versions", "agreement", "snapshot", "certificate", "without"];
 
-/// The scenarios of `families` that lose data in the same ways as some configuration of `product`.
+/// The scenarios of `protocols` that lose data in the same ways as some configuration of `product`.
 pub fn scenarios_like<'a>(
-    families: &'a [Family],
+    protocols: &'a [AnyProtocol],
     product: &'static Product,
 ) -> impl Iterator<Item = &'a AnyScenario> {
-    let alike = alike(families, product);
-    entries(families).filter(move |it| alike.contains(&(it.family, telling(it.settings()))))
+    let alike = alike(protocols, product);
+    entries(protocols).filter(move |it| alike.contains(&(it.protocol, telling(it.settings()))))
 }
 
 /// The distinguishing settings of the protocols that behave like `product`, with every
 /// configuration that is known of it.
-fn alike(families: &[Family], product: &'static Product) -> Vec<(&'static str, Vec<Setting>)> {
+fn alike(
+    protocols: &[AnyProtocol],
+    product: &'static Product,
+) -> Vec<(&'static str, Vec<Setting>)> {
     let known = answers::all().filter(|known| known.product == product.name);
     let chosen = known.map(|known| known.settings).chain([Vec::new(), product.safest.to_vec()]);
     let protocol = |said: Vec<(&str, &str)>| {
@@ -29,10 +32,10 @@ fn alike(families: &[Family], product: &'static Product) -> Vec<(&'static str, V
             Some((setting.name.to_owned(), (setting.read)(setting, value).ok()?))
         });
         let translation = (product.translate)(&Chosen::new(product, read)).ok()?;
-        // A program may have been built without this family.
-        let family = family(families, translation.family).ok()?;
-        let configuration = family.configured(translation.pairs()).ok()?;
-        Some((family.name, telling(&configuration.settings())))
+        // A program may have been built without this protocol.
+        let definition = find_protocol(protocols, translation.protocol).ok()?;
+        let configuration = definition.configured(translation.pairs()).ok()?;
+        Some((definition.name, telling(&configuration.settings())))
     };
     chosen.filter_map(protocol).collect()
 }

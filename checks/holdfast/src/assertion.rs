@@ -3,20 +3,20 @@
 use holdfast_check::report::{Format, write};
 use holdfast_check::scenarios::check_own;
 use holdfast_cluster::Tier;
-use holdfast_scenarios::catalog::Family;
+use holdfast_scenarios::catalog::AnyProtocol;
 use holdfast_scenarios::verdict::Status;
 
-/// Panics unless the quick scenarios and the random runs of `family` are as claimed.
+/// Panics unless the quick scenarios and the random runs of `protocol` are as claimed.
 #[track_caller]
-pub(crate) fn assert_as_claimed(family: &Family) {
-    let entries: Vec<_> = family.entries().filter(|entry| entry.tier == Tier::Quick).collect();
-    assert!(!entries.is_empty(), "{} has no quick scenario", family.name);
+pub(crate) fn assert_as_claimed(protocol: &AnyProtocol) {
+    let entries: Vec<_> = protocol.entries().filter(|entry| entry.tier == Tier::Quick).collect();
+    assert!(!entries.is_empty(), "{} has no quick scenario", protocol.name);
     for entry in &entries {
         if let Some(problem) = entry.problem() {
             panic!("scenario {}: {problem}", entry.name);
         }
     }
-    let (outcomes, status) = check_own(family, &entries);
+    let (outcomes, status) = check_own(protocol, &entries);
     let mut table = Vec::new();
     write(&outcomes, Format::Table, &mut table).expect("a vector takes everything");
     let mut told = anstream::adapter::strip_str(&String::from_utf8_lossy(&table)).to_string();

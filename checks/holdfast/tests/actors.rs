@@ -15,7 +15,7 @@ use std::sync::Mutex;
 use holdfast::actor::{Actors, Clients, NoClients, Register, System};
 use holdfast::prelude::*;
 use holdfast_check::scenarios::check_own;
-use holdfast_scenarios::catalog::Family;
+use holdfast_scenarios::catalog::AnyProtocol;
 use holdfast_scenarios::explore::End;
 use holdfast_scenarios::verdict::{Finding, Judgement, Status};
 use stateright::actor::register::{RegisterActorState, RegisterMsg};
@@ -23,8 +23,8 @@ use stateright::actor::{Actor, Id, Out, model_timeout};
 use stateright::{Checker, Model, StateRecorder};
 
 fn checked<S: System>() -> (Vec<Judgement>, Status) {
-    let family = Family::of(holdfast_check::own::definition::<Actors<S>>());
-    let (outcomes, status) = check_own(&family, &Vec::from_iter(family.entries()));
+    let protocol = AnyProtocol::of(holdfast_check::own::definition::<Actors<S>>());
+    let (outcomes, status) = check_own(&protocol, &Vec::from_iter(protocol.entries()));
     (outcomes.into_iter().map(|it| it.judgement).collect(), status)
 }
 
@@ -80,8 +80,8 @@ fn ignored_messages_that_stay_save_states_and_are_only_allowed_for_safety() {
         matches!(end, End::Panicked { message, .. } if message.contains("quiescent")),
         "{end:?}"
     );
-    let family = Family::of(holdfast_check::own::definition::<Actors<Ignoring<true>>>());
-    let problems = Vec::from_iter(family.entries().filter_map(|it| it.problem().clone()));
+    let protocol = AnyProtocol::of(holdfast_check::own::definition::<Actors<Ignoring<true>>>());
+    let problems = Vec::from_iter(protocol.entries().filter_map(|it| it.problem().clone()));
     assert!(matches!(&problems[..], [only] if only.contains("could hide a stall")), "{problems:?}");
 }
 

@@ -18,7 +18,7 @@ use holdfast::program::{
 };
 use holdfast_check::own::definition;
 use holdfast_scenarios::catalog::runs::RandomRuns;
-use holdfast_scenarios::catalog::{AnyScenario, Family};
+use holdfast_scenarios::catalog::{AnyProtocol, AnyScenario};
 use holdfast_scenarios::explore::{End, SearchOptions, Sought, Supervisor};
 use holdfast_scenarios::generated::random::Options;
 use holdfast_scenarios::verdict::{Finding, Judgement, qualified};
@@ -402,7 +402,7 @@ fn a_bounded_scenario_gets_no_long_run() {
 
 #[test]
 fn a_long_run_has_a_thousand_steps_and_repeats_no_event() {
-    let runs = RandomRuns::of(&Family::of(definition::<BlackBox<Tiring<{ usize::MAX }>>>()))
+    let runs = RandomRuns::of(&AnyProtocol::of(definition::<BlackBox<Tiring<{ usize::MAX }>>>()))
         .expect("it claims a guarantee");
     let run = runs.run(0, Options::USUAL);
     assert!(run.steps == 1_000 && run.answers > 100 && run.failure.is_none(), "{run:?}");
@@ -411,11 +411,11 @@ fn a_long_run_has_a_thousand_steps_and_repeats_no_event() {
 
 #[test]
 fn the_name_of_a_failed_run_leads_to_the_same_trace() {
-    let families = [Family::of(definition::<BlackBox<Tiring<10>>>())];
-    let runs = RandomRuns::of(&families[0]).expect("it claims a guarantee");
+    let protocols = [AnyProtocol::of(definition::<BlackBox<Tiring<10>>>())];
+    let runs = RandomRuns::of(&protocols[0]).expect("it claims a guarantee");
     let (entry, (_, trace)) =
         (0..9).find_map(|seed| runs.counterexample(seed, Options::USUAL)).expect("a run fails");
-    let (_, named, seed) = RandomRuns::named(&families, entry.name).expect("it is a run");
+    let (_, named, seed) = RandomRuns::named(&protocols, entry.name).expect("it is a run");
     let again =
         named.counterexample(seed, Options { properties: &["linearizable"], ..Options::USUAL });
     assert!(

@@ -255,8 +255,8 @@ fn try_stages(
     effort: Effort,
 ) -> Result<u8, String> {
     let faults = selection.select(root, sources)?.switched;
-    let families = selection::touched(scope, faults.iter().map(|(_, fault)| *fault));
-    let stages = Stages::of(&families, selection::scenarios(&families))?;
+    let protocols = selection::touched(scope, faults.iter().map(|(_, fault)| *fault));
+    let stages = Stages::of(&protocols, selection::scenarios(&protocols))?;
     let mut by_vectors = BTreeMap::new();
     for vectors in vectors {
         by_vectors.extend(vectors.detected(faults.iter().map(|(number, _)| *number))?);

@@ -9,7 +9,7 @@ use std::fs;
 use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{entries, protocols};
 use holdfast_check::mutation::bounded::Work;
 use holdfast_check::mutation::recorded::RareFunctions;
 use holdfast_check::mutation::written::about;
@@ -77,8 +77,8 @@ impl Reached {
     /// The rare functions of the explored scenarios of the tables. `faults` are those of the build.
     pub(crate) fn rare_functions(&self, faults: &BTreeMap<u32, Fault>) -> RareFunctions {
         let mut rare = RareFunctions::default();
-        for family in families().chunks(1) {
-            let reached = entries(family).filter_map(|entry| {
+        for protocol in protocols().chunks(1) {
+            let reached = entries(protocol).filter_map(|entry| {
                 let passed = self.scenarios.get(entry.name)?.passed.iter();
                 let functions = passed.filter_map(|number| faults.get(number));
                 Some((entry.name, functions.map(RareFunctions::name).collect()))

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use clap::Args;
-use holdfast_check::catalog::{Family, families};
+use holdfast_check::catalog::{AnyProtocol, protocols};
 use holdfast_check::change::Changed;
 use holdfast_check::mutation::bounded::quick_scenarios;
 use holdfast_check::mutation::written::{about, listed as read};
@@ -112,27 +112,27 @@ impl Selection {
     }
 }
 
-/// The families whose scenarios can reach `faults`.
+/// The protocols whose scenarios can reach `faults`.
 pub(crate) fn touched<'a>(
     scope: &Scope,
     faults: impl IntoIterator<Item = &'a Fault>,
-) -> Vec<Family> {
+) -> Vec<AnyProtocol> {
     let touched: BTreeSet<_> = faults.into_iter().map(|fault| protocol(&fault.file)).collect();
     let mut features = scope.features();
     features.retain(|feature| touched.contains(feature) || touched.contains(SHARED));
-    let is_wanted = |family: &str| {
-        PROTOCOLS.iter().any(|(_, feature, name)| *name == family && features.contains(feature))
+    let is_wanted = |definition: &str| {
+        PROTOCOLS.iter().any(|(_, feature, name)| *name == definition && features.contains(feature))
     };
-    families().into_iter().filter(|family| is_wanted(family.name)).collect()
+    protocols().into_iter().filter(|definition| is_wanted(definition.name)).collect()
 }
 
-/// The quick scenarios, single-replica checks, generated scenarios and random runs of `families`.
-pub(crate) fn scenarios(families: &[Family]) -> Vec<String> {
-    families.iter().flat_map(|it| quick_scenarios(it).into_iter().chain(random_runs(it))).collect()
+/// The quick scenarios, single-replica checks, generated scenarios and random runs of `protocols`.
+pub(crate) fn scenarios(protocols: &[AnyProtocol]) -> Vec<String> {
+    protocols.iter().flat_map(|it| quick_scenarios(it).into_iter().chain(random_runs(it))).collect()
 }
 
 /// The names of the random runs that `check` takes for a protocol of nodes.
-fn random_runs(family: &Family) -> impl Iterator<Item = String> {
-    let count = family.generated().map_or(0, |it| RandomRuns::Drawn(it).usual_count());
-    (0..count).map(|seed| format!("{}{SEPARATOR}{SEED}{seed}", family.name))
+fn random_runs(protocol: &AnyProtocol) -> impl Iterator<Item = String> {
+    let count = protocol.generated().map_or(0, |it| RandomRuns::Drawn(it).usual_count());
+    (0..count).map(|seed| format!("{}{SEPARATOR}{SEED}{seed}", protocol.name))
 }

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use holdfast_check::catalog::Family;
+use holdfast_check::catalog::AnyProtocol;
 use holdfast_check::catalog::variant::Variant;
 use holdfast_check::mutation::written::about;
 use holdfast_cluster::designs::DESIGNS;
@@ -86,8 +86,8 @@ impl Detects {
 pub(crate) struct Stages(BTreeMap<String, Stage>);
 
 impl Stages {
-    /// The `usual` scenarios of mutation testing, and the workloads and backlogs of `families`.
-    pub(crate) fn of(families: &[Family], usual: Vec<String>) -> Result<Self, String> {
+    /// The `usual` scenarios of mutation testing, and the workloads and backlogs of `protocols`.
+    pub(crate) fn of(protocols: &[AnyProtocol], usual: Vec<String>) -> Result<Self, String> {
         let stage = |name: &str| match name {
             _ if name.contains(SEED) => Stage::RandomRuns,
             _ if name.contains(SINGLE_REPLICA) => Stage::SingleReplica,
@@ -95,19 +95,19 @@ impl Stages {
             _ => Stage::Handwritten,
         };
         let mut all = BTreeMap::from_iter(usual.into_iter().map(|it| (it.clone(), stage(&it))));
-        for family in families {
-            for entry in family.entries().filter(|it| it.section == DESIGNS) {
+        for protocol in protocols {
+            for entry in protocol.entries().filter(|it| it.section == DESIGNS) {
                 all.entry(entry.name.to_owned()).and_modify(|stage| *stage = Stage::Table);
             }
-            for design in &family.designs {
-                let variant = Variant::new(family, design, std::iter::empty())
+            for design in &protocol.designs {
+                let variant = Variant::new(protocol, design, std::iter::empty())
                     .map_err(|it| it.to_string())?;
                 let workloads = variant.workloads(Depth::Usual).into_iter();
                 all.extend(workloads.map(|it| (it.name.to_owned(), Stage::Workloads)));
             }
-            let backlogs = (0..Backlog::ALL.len()).filter(|_| family.generated().is_some());
+            let backlogs = (0..Backlog::ALL.len()).filter(|_| protocol.generated().is_some());
             all.extend(
-                backlogs.map(|at| (format!("{}{BACKLOG}{at}", family.name), Stage::Backlogs)),
+                backlogs.map(|at| (format!("{}{BACKLOG}{at}", protocol.name), Stage::Backlogs)),
             );
         }
         Ok(Self(all))

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use holdfast_check::catalog::{AnyScenario, Family, families, family, find};
+use holdfast_check::catalog::{AnyProtocol, AnyScenario, find, find_protocol, protocols};
 use holdfast_check::explore::{Cause, End, Supervisor};
 use holdfast_check::mutation::bounded::{self, Work};
 use holdfast_check::mutation::worker::serve;
@@ -100,7 +100,7 @@ pub(crate) enum DetectedBy {
 /// If a line cannot be read or written, or is no question, or if memory runs out.
 pub(crate) fn work() -> Result<(), String> {
     limit_memory()?;
-    let families = families();
+    let protocols = protocols();
     let supervisor = Supervisor::new(MEMORY / 4 * 3);
     // Generated scenarios are made once.
     let (mut entries, mut replayer) = (BTreeMap::new(), Replayer::default());
@@ -110,14 +110,14 @@ pub(crate) fn work() -> Result<(), String> {
                 Answer::Vectors(replayer.answer(&protocol, task))
             }
             Question::Scenario(asked)
-                if let Some((_, runs, seed)) = RandomRuns::named(&families, &asked.scenario) =>
+                if let Some((_, runs, seed)) = RandomRuns::named(&protocols, &asked.scenario) =>
             {
                 answer_of_run(&runs, seed, asked.fault)
             }
             Question::Scenario(ref asked)
                 if let Some((of, at)) = asked.scenario.split_once(BACKLOG) =>
             {
-                let generated = family(&families, of).ok().and_then(Family::generated);
+                let generated = find_protocol(&protocols, of).ok().and_then(AnyProtocol::generated);
                 let backlog = at.parse().ok().and_then(|at: usize| Backlog::ALL.get(at));
                 let (generated, backlog) = generated.zip(backlog).ok_or("no such backlog")?;
                 answer_of_backlog(&generated, *backlog, asked.fault)
@@ -125,7 +125,7 @@ pub(crate) fn work() -> Result<(), String> {
             Question::Scenario(asked) => {
                 if !entries.contains_key(&asked.scenario) {
                     let entry =
-                        find(&families, &asked.scenario).map_err(|failure| failure.to_string())?;
+                        find(&protocols, &asked.scenario).map_err(|failure| failure.to_string())?;
                     entries.insert(asked.scenario.clone(), entry);
                 }
                 answer(entries[&asked.scenario], &supervisor, &asked)?
@@ -273,8 +273,8 @@ mod tests {
 
     #[test]
     fn a_search_ends_at_the_same_state_each_time_and_has_then_detected_nothing() {
-        let (families, supervisor) = (families(), Supervisor::new(u64::MAX));
-        let entry = find(&families, "majority-elects").expect("it is a scenario");
+        let (protocols, supervisor) = (protocols(), Supervisor::new(u64::MAX));
+        let entry = find(&protocols, "majority-elects").expect("it is a scenario");
         let explore = || bounded::explore(entry, &supervisor, Work { states: 50, calls: u64::MAX });
         let (first, second) = (explore(), explore());
         assert_eq!(first.exploration.states, second.exploration.states);

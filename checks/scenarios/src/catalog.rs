@@ -1,5 +1,5 @@
-//! The catalogue lists the protocol families, and groups the scenarios of each into sections. A
-//! family is one protocol with all its settings and scenarios.
+//! The catalogue lists the protocols, and groups the scenarios of each into sections. A protocol is
+//! one protocol with all its settings and scenarios.
 
 pub mod runs;
 pub mod variant;
@@ -24,7 +24,7 @@ use variant::Variant;
 
 /// One protocol with all its settings and scenarios. It dereferences to its definition.
 #[derive(Debug)]
-pub struct Family {
+pub struct AnyProtocol {
     /// What the protocol says about itself.
     pub definition: &'static AnyDefinition,
     /// The sections of scenarios, in the order of the report.
@@ -37,7 +37,7 @@ pub struct Family {
     pub designs: Vec<Design<Vec<Setting>>>,
 }
 
-impl Deref for Family {
+impl Deref for AnyProtocol {
     type Target = AnyDefinition;
 
     fn deref(&self) -> &AnyDefinition {
@@ -54,8 +54,8 @@ pub struct Section {
     pub entries: Vec<AnyScenario>,
 }
 
-impl Family {
-    /// The family of a protocol.
+impl AnyProtocol {
+    /// The protocol of a protocol.
     #[must_use]
     pub fn of(definition: &'static AnyDefinition) -> Self {
         let sections = definition.sections.iter().map(|section| {
@@ -97,7 +97,7 @@ impl Family {
         Configuration::of(self.definition, settings.collect())
     }
 
-    /// The family's generated scenarios. `None` if the protocol does not describe how to generate
+    /// The protocol's generated scenarios. `None` if the protocol does not describe how to generate
     /// them.
     #[must_use]
     pub fn generated(&self) -> Option<Generated> {
@@ -119,20 +119,20 @@ impl Family {
     /// The settings that can be chosen.
     ///
     /// # Errors
-    /// If the family has none.
+    /// If the protocol has none.
     pub fn choices(&self) -> Result<Vec<Choice>, Failure> {
         Ok(Configuration::of(self.definition, Vec::new())?.choices())
     }
 
-    /// All scenarios of the family, in the order of the table.
+    /// All scenarios of the protocol, in the order of the table.
     pub fn entries(&self) -> impl Iterator<Item = &AnyScenario> {
         self.sections.iter().flat_map(|section| &section.entries)
     }
 }
 
-/// The scenarios of all `families`, in the order of the tables.
-pub fn entries(families: &[Family]) -> impl Iterator<Item = &AnyScenario> {
-    families.iter().flat_map(Family::entries)
+/// The scenarios of all `protocols`, in the order of the tables.
+pub fn entries(protocols: &[AnyProtocol]) -> impl Iterator<Item = &AnyScenario> {
+    protocols.iter().flat_map(AnyProtocol::entries)
 }
 
 /// The scenarios that match `filter`, or all without one.
@@ -140,23 +140,23 @@ pub fn entries(families: &[Family]) -> impl Iterator<Item = &AnyScenario> {
 /// # Errors
 /// If there are none, or if one is invalid.
 pub fn select<'a>(
-    families: &'a [Family],
+    protocols: &'a [AnyProtocol],
     filter: Option<&str>,
 ) -> Result<Vec<&'a AnyScenario>, Failure> {
     let Some(filter) = filter else {
-        return entries(families).map(AnyScenario::sensible).collect();
+        return entries(protocols).map(AnyScenario::sensible).collect();
     };
-    if let Some((_, RandomRuns::Extended(_), _)) = RandomRuns::named(families, filter) {
+    if let Some((_, RandomRuns::Extended(_), _)) = RandomRuns::named(protocols, filter) {
         return Err(Failure::Usage(format!(
             "{filter} is a random run: repeat it with `simulate`, `explain` or `explore`"
         )));
     }
-    if let Some(scenario) = generated(families, filter) {
+    if let Some(scenario) = generated(protocols, filter) {
         return Ok(vec![scenario?]);
     }
-    let selected: Vec<_> = entries(families).filter(|entry| entry.matches(filter)).collect();
+    let selected: Vec<_> = entries(protocols).filter(|entry| entry.matches(filter)).collect();
     if selected.is_empty() {
-        let terms = entries(families).flat_map(AnyScenario::terms);
+        let terms = entries(protocols).flat_map(AnyScenario::terms);
         return Err(Failure::Usage(unknown("scenario, section, property or fact", filter, terms)));
     }
     selected.into_iter().map(AnyScenario::sensible).collect()
@@ -166,58 +166,71 @@ pub fn select<'a>(
 ///
 /// # Errors
 /// If there is none, or if it is invalid.
-pub fn find<'a>(families: &'a [Family], name: &str) -> Result<&'a AnyScenario, Failure> {
-    if let Some(scenario) = generated(families, name) {
+pub fn find<'a>(protocols: &'a [AnyProtocol], name: &str) -> Result<&'a AnyScenario, Failure> {
+    if let Some(scenario) = generated(protocols, name) {
         return scenario;
     }
-    let found = entries(families).find(|entry| entry.name == name).ok_or_else(|| {
-        Failure::Usage(unknown("scenario", name, entries(families).map(|entry| entry.name)))
+    let found = entries(protocols).find(|entry| entry.name == name).ok_or_else(|| {
+        Failure::Usage(unknown("scenario", name, entries(protocols).map(|entry| entry.name)))
     });
     found.and_then(AnyScenario::sensible)
 }
 
 /// The scenario called `name`, if it is made on demand: a relaxed, generated or single-replica one,
 /// or one of a [`Variant`].
-fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a AnyScenario, Failure>> {
+fn generated<'a>(
+    protocols: &[AnyProtocol],
+    name: &str,
+) -> Option<Result<&'a AnyScenario, Failure>> {
     if let Some(strict) = name.strip_suffix(RELAXED) {
-        let relaxed = find(families, strict).map(AnyScenario::relaxed).transpose()?;
+        let relaxed = find(protocols, strict).map(AnyScenario::relaxed).transpose()?;
         return Some(relaxed.map(|entry| &*Box::leak(Box::new(entry))));
     }
     if let Some(run) =
-        RandomRuns::named(families, name).and_then(|(_, runs, seed)| runs.extended_scenario(seed))
+        RandomRuns::named(protocols, name).and_then(|(_, runs, seed)| runs.extended_scenario(seed))
     {
         return Some(Ok(Box::leak(Box::new(run))));
     }
-    if entries(families).all(|entry| entry.name != name)
-        && let Some(variant) = Variant::named(families, name)
+    if entries(protocols).all(|entry| entry.name != name)
+        && let Some(variant) = Variant::named(protocols, name)
     {
         // A part of a name is a filter, and selects the written scenarios.
         let scenario = variant.map(|(variant, part)| variant.scenario(part)).transpose()?;
         return Some(scenario.and_then(|entry| Box::leak(Box::new(entry)).sensible()));
     }
     let (of, features) = name.split_once(SEPARATOR)?;
-    let family = family(families, of).ok()?;
+    let protocol = find_protocol(protocols, of).ok()?;
     let case = if name[of.len()..].starts_with(SINGLE_REPLICA) {
         let case = single_replica::scenarios(
-            family.definition,
-            Wanted::Named(&format!("{}{SEPARATOR}{features}", family.name)),
+            protocol.definition,
+            Wanted::Named(&format!("{}{SEPARATOR}{features}", protocol.name)),
         )
         .pop();
-        let names = || family.single_replica_cases().into_iter().map(|case| case.name);
+        let names = || protocol.single_replica_cases().into_iter().map(|case| case.name);
         case.ok_or_else(|| Failure::Usage(unknown("world", name, names())))
     } else {
-        family.generated()?.scenario(features)
+        protocol.generated()?.scenario(features)
     };
     // The leak is bounded, because a command names only one scenario.
     Some(case.map(|case| &*Box::leak(Box::new(case))))
 }
 
-/// The family with the name or alias `name`.
+/// The protocol with the name or alias `name`.
 ///
 /// # Errors
 /// If there is none.
-pub fn family<'a>(families: &'a [Family], name: &str) -> Result<&'a Family, Failure> {
-    families.iter().find(|family| family.name == name || family.aliases.contains(&name)).ok_or_else(
-        || Failure::Usage(unknown("family", name, families.iter().map(|family| family.name))),
-    )
+pub fn find_protocol<'a>(
+    protocols: &'a [AnyProtocol],
+    name: &str,
+) -> Result<&'a AnyProtocol, Failure> {
+    protocols
+        .iter()
+        .find(|protocol| protocol.name == name || protocol.aliases.contains(&name))
+        .ok_or_else(|| {
+            Failure::Usage(unknown(
+                "protocol",
+                name,
+                protocols.iter().map(|protocol| protocol.name),
+            ))
+        })
 }

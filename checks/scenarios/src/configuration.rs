@@ -90,9 +90,9 @@ impl Configuration {
         &self.question.protocol
     }
 
-    /// The name of its family.
+    /// The name of its protocol.
     #[must_use]
-    pub fn family(&self) -> &'static str {
+    pub fn protocol_name(&self) -> &'static str {
         self.definition().name
     }
 

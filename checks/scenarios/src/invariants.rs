@@ -10,7 +10,7 @@ use holdfast_cluster::invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
 use crate::error::Failure;
 use holdfast_text::unknown;
 
-/// An invariant, with its lemmas in each family of protocols.
+/// An invariant, with its lemmas in each protocol.
 #[derive(Debug)]
 pub struct Invariant {
     /// Its name on command lines.
@@ -79,10 +79,10 @@ impl Invariant {
         INVARIANTS.into_iter().find(|it| it.name == name)
     }
 
-    /// Its lemmas in `family`. A protocol of your own may use those of any family.
-    pub fn lemmas(&self, family: &str) -> impl Iterator<Item = &'static str> {
-        let is_built_in = self.lemmas.iter().any(|(it, _)| *it == family);
-        let own = self.lemmas.iter().filter(move |(it, _)| !is_built_in || *it == family);
+    /// Its lemmas in `protocol`. A protocol of your own may use those of any protocol.
+    pub fn lemmas(&self, protocol: &str) -> impl Iterator<Item = &'static str> {
+        let is_built_in = self.lemmas.iter().any(|(it, _)| *it == protocol);
+        let own = self.lemmas.iter().filter(move |(it, _)| !is_built_in || *it == protocol);
         own.flat_map(|(_, names)| *names).copied()
     }
 }
@@ -99,35 +99,35 @@ pub fn served(lemma: &str) -> Option<String> {
     Some(format!("This lemma serves the invariant {}.", invariant.name))
 }
 
-/// Why the invariant `name` does not apply to `family`, if it does not.
+/// Why the invariant `name` does not apply to `protocol`, if it does not.
 #[must_use]
-pub fn exemption(name: &str, family: &str) -> Option<String> {
-    (family == "sharded" && Invariant::named(name)?.lemmas(family).next().is_none())
-        .then(|| format!("{name} does not apply to {family}, because each shard has one copy"))
+pub fn exemption(name: &str, protocol: &str) -> Option<String> {
+    (protocol == "sharded" && Invariant::named(name)?.lemmas(protocol).next().is_none())
+        .then(|| format!("{name} does not apply to {protocol}, because each shard has one copy"))
 }
 
-/// The property among the `known` ones of `family` that `name` selects: the property of that name,
-/// or else a lemma of the invariant of that name.
+/// The property among the `known` ones of `protocol` that `name` selects: the property of that
+/// name, or else a lemma of the invariant of that name.
 pub fn selected(
     name: &str,
-    family: &str,
+    protocol: &str,
     known: impl Iterator<Item = &'static str> + Clone,
 ) -> Option<&'static str> {
     let find = |name: &str| known.clone().find(|it| *it == name);
-    find(name).or_else(|| Invariant::named(name)?.lemmas(family).find_map(find))
+    find(name).or_else(|| Invariant::named(name)?.lemmas(protocol).find_map(find))
 }
 
 /// Like [`selected`], but says why `name` selects nothing.
 ///
 /// # Errors
-/// If there is no such property, or the invariant does not apply to `family`.
+/// If there is no such property, or the invariant does not apply to `protocol`.
 pub fn required(
     name: &str,
-    family: &str,
+    protocol: &str,
     known: impl Iterator<Item = &'static str> + Clone,
 ) -> Result<&'static str, Failure> {
-    selected(name, family, known.clone()).ok_or_else(|| {
-        Failure::Usage(exemption(name, family).unwrap_or_else(|| match Invariant::named(name) {
+    selected(name, protocol, known.clone()).ok_or_else(|| {
+        Failure::Usage(exemption(name, protocol).unwrap_or_else(|| match Invariant::named(name) {
             Some(_) => format!(
                 "this command cannot check {name} here; `list {name}` shows the scenarios that do"
             ),

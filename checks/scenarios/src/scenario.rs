@@ -26,7 +26,7 @@ pub struct AnyScenario {
     /// The definition of its protocol.
     pub definition: &'static AnyDefinition,
     /// The name of its protocol.
-    pub family: &'static str,
+    pub protocol: &'static str,
     /// The title of its section.
     pub section: &'static str,
     /// The scenario's name on the command line.
@@ -82,7 +82,7 @@ impl AnyScenario {
         cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
         Self {
             definition,
-            family: definition.name,
+            protocol: definition.name,
             section: "",
             name,
             rows: &[],
@@ -119,7 +119,8 @@ impl AnyScenario {
     /// The differences between its configuration and the protocol's default.
     #[must_use]
     pub fn settings(&self) -> &[Setting] {
-        self.settings.get_or_init(|| differences(self.definition.settings.as_ref(), &self.protocol))
+        self.settings
+            .get_or_init(|| differences(self.definition.settings.as_ref(), &self.cluster.protocol))
     }
 
     /// The safeguards that are off.
@@ -131,7 +132,7 @@ impl AnyScenario {
     /// The `Debug` text of its configuration, environment and clients.
     #[must_use]
     pub fn put_as(&self) -> String {
-        format!("{:?} {:?} {:?}", self.protocol, self.environment, self.clients)
+        format!("{:?} {:?} {:?}", self.cluster.protocol, self.environment, self.clients)
     }
 
     /// Its properties that hold for any number of replicas.
@@ -144,7 +145,8 @@ impl AnyScenario {
     /// a mistake in it is reported as such.
     #[must_use]
     pub fn problem(&self) -> Option<String> {
-        let problem = self.cluster.problem().or_else(|| self.protocol.problem(&self.environment));
+        let problem =
+            self.cluster.problem().or_else(|| self.cluster.protocol.problem(&self.environment));
         problem.or_else(|| self.definition.is_own.then(|| self.cluster.problem_at_start())?)
     }
 
@@ -213,8 +215,8 @@ impl AnyScenario {
         self.with_invariant(name, is_liveness)
     }
 
-    /// Whether `filter` is part of the name of the scenario, its family, section or rows, or of one
-    /// of its properties, or names an invariant that it checks.
+    /// Whether `filter` is part of the name of the scenario, its protocol, section or rows, or of
+    /// one of its properties, or names an invariant that it checks.
     #[must_use]
     pub fn matches(&self, filter: &str) -> bool {
         let filter = filter.to_lowercase();
@@ -222,10 +224,10 @@ impl AnyScenario {
             || self.selected(&filter).is_some()
     }
 
-    /// The names of its family, itself, its section, rows and properties.
+    /// The names of its protocol, itself, its section, rows and properties.
     pub fn terms(&self) -> impl Iterator<Item = &'static str> {
         let properties = self.claims.iter().map(|(statement, _)| statement.name);
-        [self.family, self.name, self.section]
+        [self.protocol, self.name, self.section]
             .into_iter()
             .chain(self.rows.iter().copied())
             .chain(properties)
@@ -235,7 +237,7 @@ impl AnyScenario {
     #[must_use]
     pub fn selected(&self, name: &str) -> Option<usize> {
         let mut names = self.claims.iter().map(|(statement, _)| statement.name);
-        let name = selected(name, self.family, names.clone())?;
+        let name = selected(name, self.protocol, names.clone())?;
         names.position(|it| it == name)
     }
 
@@ -249,7 +251,7 @@ impl AnyScenario {
         self.selected(name).ok_or_else(|| {
             let what = format!("property of {}", self.name);
             Failure::Usage(
-                exemption(name, self.family).unwrap_or_else(|| unknown(&what, name, names())),
+                exemption(name, self.protocol).unwrap_or_else(|| unknown(&what, name, names())),
             )
         })
     }

@@ -11,11 +11,11 @@ use crate::scenario::AnyScenario;
 /// The title of the section that lists the single-replica scenarios.
 pub const SECTION: &str = "Replicas alone";
 
-/// The suffix of a family's name that selects its single-replica check. One scenario is named
-/// `FAMILY:case/NAME`.
+/// The suffix of a protocol's name that selects its single-replica check. One scenario is named
+/// `PROTOCOL:case/NAME`.
 pub const SINGLE_REPLICA: &str = ":alone";
 
-/// A selection of a family's single-replica scenarios.
+/// A selection of a protocol's single-replica scenarios.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Wanted<'a> {
     Exhaustive,

@@ -20,7 +20,7 @@ use std::time::Duration;
 use crate::progress::Progress;
 
 use crate::ask::Way;
-use crate::catalog::{Configuration, Family};
+use crate::catalog::{AnyProtocol, Configuration};
 use crate::error::Failure;
 use crate::explore::Resources;
 use holdfast_scenarios::decision::ways::ways;
@@ -39,23 +39,23 @@ fn only(flags: &str) -> Vec<&str> {
 /// Decides and grades the question of each list of flags, with the time limit `time` for each. It
 /// is about the properties `wanted`, or all.
 fn graded<T>(
-    family: &Family,
+    protocol: &AnyProtocol,
     questions: &[Vec<String>],
     wanted: Option<&[&'static str]>,
     (time, resources): (Duration, &Resources),
     grade: fn(&Decision) -> T,
 ) -> Result<Vec<T>, Failure> {
     // The invariants are left to the table of designs.
-    let mut own = properties(family);
+    let mut own = properties(protocol);
     own.retain(|name| {
-        family.invariants.iter().all(|it| it.name != *name)
-            || family.properties.iter().any(|it| it.name == *name)
+        protocol.invariants.iter().all(|it| it.name != *name)
+            || protocol.properties.iter().any(|it| it.name == *name)
     });
     let wanted = wanted.map_or(own, <[_]>::to_vec);
-    let ways = ways(family, &wanted);
+    let ways = ways(protocol, &wanted);
     let mut progress = Progress::new(questions.len());
     let decide = |(index, flags): (usize, &Vec<String>)| {
-        let configuration = family.configured(settings(flags))?;
+        let configuration = protocol.configured(settings(flags))?;
         let mut decision = question(&configuration, &wanted, &ways)?;
         decision.run(time, resources);
         progress.finish(index);

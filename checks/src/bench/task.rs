@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::clock::watched;
 use super::floor::fill_a_set;
 use super::measurement::Measurement;
-use crate::catalog::{AnyScenario, Family, entries, families, find};
+use crate::catalog::{AnyProtocol, AnyScenario, entries, find, protocols};
 use crate::error::Failure;
 use crate::explore::{
     End, Engine, Exploration, Reductions, SearchHandle, SearchOptions, Sought, Storage, Supervisor,
@@ -85,8 +85,8 @@ impl Request {
     pub(crate) fn measure(&self) -> Result<Measurement, Failure> {
         match &self.task {
             Task::Explore { scenario, search } => {
-                let families = families();
-                self.explore(find(&families, scenario)?, *search)
+                let protocols = protocols();
+                self.explore(find(&protocols, scenario)?, *search)
             }
             Task::Floor { columns, states, steps } => {
                 let (kinds, taken) = watched(|| fill_a_set(*columns, *states, *steps));
@@ -117,11 +117,11 @@ impl Request {
     }
 
     fn verdicts(&self, search: Search, each: Duration) -> Measurement {
-        let families = families();
+        let protocols = protocols();
         let supervisor = Supervisor::new(self.memory);
         let (mut states, mut steps, mut unfinished) = (0, 0, 0);
         let ((), taken) = watched(|| {
-            for entry in quick(&families) {
+            for entry in quick(&protocols) {
                 let handle = supervisor.watch(each);
                 let explored = search.judge(entry, &handle);
                 states += explored.states;
@@ -133,10 +133,10 @@ impl Request {
     }
 
     fn quick_tier(&self) -> Measurement {
-        let families = families();
+        let protocols = protocols();
         let limits =
             Limits { memory: Some(self.memory), time: Some(self.time), ..Limits::default() };
-        let (entries, exploring) = (Vec::from_iter(quick(&families)), Exploring::plain(&limits));
+        let (entries, exploring) = (Vec::from_iter(quick(&protocols)), Exploring::plain(&limits));
         let (outcomes, taken) = watched(|| exploring.explore(&entries, &mut ()));
         let explored = || outcomes.iter().map(|outcome| &outcome.judgement);
         Measurement {
@@ -149,8 +149,8 @@ impl Request {
 }
 
 /// The scenarios of the quick tier.
-fn quick(families: &[Family]) -> impl Iterator<Item = &AnyScenario> {
-    entries(families).filter(|entry| entry.tier == holdfast_cluster::Tier::Quick)
+fn quick(protocols: &[AnyProtocol]) -> impl Iterator<Item = &AnyScenario> {
+    entries(protocols).filter(|entry| entry.tier == holdfast_cluster::Tier::Quick)
 }
 
 impl Search {

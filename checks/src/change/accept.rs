@@ -41,9 +41,9 @@ pub(crate) fn accept(
                     .row(other)
                     .is_some_and(|(_, text, row)| row.claims.shared(text) == Some(constant))
             };
-            let same = wanted
-                .iter()
-                .filter(|(_, other, theirs)| other.family == entry.family && theirs == verdicts);
+            let same = wanted.iter().filter(|(_, other, theirs)| {
+                other.protocol == entry.protocol && theirs == verdicts
+            });
             same.filter(|(_, other, _)| shares(other)).count()
         };
         match plan(sources, entry, verdicts, alike, &mut edits) {

@@ -11,7 +11,7 @@ use holdfast_cluster::diagnosis::Trigger;
 use holdfast_text::kebab_case;
 
 use super::Sources;
-use crate::catalog::{AnyScenario, Family};
+use crate::catalog::{AnyProtocol, AnyScenario};
 use crate::outcome::locate::{Handler, Locate};
 use crate::syntax::{Function, Syntax, files_below};
 
@@ -24,34 +24,34 @@ const SHARED: [&str; 2] = ["models/cluster/src", "models/reference/src/consisten
 /// The functions that pass an input on to its handler.
 const DISPATCHERS: [&str; 4] = ["on_message", "on_timeout", "on_request", "step"];
 
-/// Reads the sources of a family when a report first asks for them.
+/// Reads the sources of a protocol when a report first asks for them.
 pub(crate) struct Locator<'a> {
     sources: &'a Sources,
-    families: &'a [Family],
+    protocols: &'a [AnyProtocol],
     parsed: RefCell<BTreeMap<PathBuf, Rc<Syntax>>>,
 }
 
 impl<'a> Locator<'a> {
-    pub(crate) fn new(sources: &'a Sources, families: &'a [Family]) -> Self {
-        Self { sources, families, parsed: RefCell::default() }
+    pub(crate) fn new(sources: &'a Sources, protocols: &'a [AnyProtocol]) -> Self {
+        Self { sources, protocols, parsed: RefCell::default() }
     }
 
-    fn package(&self, family: &str) -> Option<&'a Path> {
-        self.sources.package_of(self.families.iter().find(|it| it.name == family)?)
+    fn package(&self, protocol: &str) -> Option<&'a Path> {
+        self.sources.package_of(self.protocols.iter().find(|it| it.name == protocol)?)
     }
 
-    /// A folder in the family's `src`, below the root. A small package has no folders, and then all
-    /// of `src` is used.
-    fn folder(&self, family: &str, folder: &str) -> Option<PathBuf> {
-        let src = self.package(family)?.join("src");
+    /// A folder in the protocol's `src`, below the root. A small package has no folders, and then
+    /// all of `src` is used.
+    fn folder(&self, protocol: &str, folder: &str) -> Option<PathBuf> {
+        let src = self.package(protocol)?.join("src");
         let candidates = [src.join(folder), src.join(folder).with_extension("rs"), src];
         candidates.into_iter().find(|it| self.sources.root.join(it).exists())
     }
 
     /// Parses a folder once. Sources that cannot be read or parsed count as empty. The report then
     /// lacks their locations.
-    fn syntax(&self, family: &str, folder: &str) -> Rc<Syntax> {
-        let Some(folder) = self.folder(family, folder) else { return Rc::default() };
+    fn syntax(&self, protocol: &str, folder: &str) -> Rc<Syntax> {
+        let Some(folder) = self.folder(protocol, folder) else { return Rc::default() };
         let read = |folder: &PathBuf| {
             Syntax::read(&self.sources.root, &folder.to_string_lossy()).unwrap_or_default().into()
         };
@@ -59,9 +59,9 @@ impl<'a> Locator<'a> {
     }
 
     /// The handlers with a rule whose title is accepted by `is_meant`.
-    fn by_rule(&self, family: &str, is_meant: impl Fn(&str) -> bool) -> Vec<Handler> {
+    fn by_rule(&self, protocol: &str, is_meant: impl Fn(&str) -> bool) -> Vec<Handler> {
         let mut found = Vec::new();
-        for function in &self.syntax(family, MACHINE).functions {
+        for function in &self.syntax(protocol, MACHINE).functions {
             let rules = function.rules().filter(|(_, title)| is_meant(title));
             found.extend(rules.map(|(rule, _)| handler(function, Some(rule), function.line)));
         }
@@ -70,8 +70,13 @@ impl<'a> Locator<'a> {
 
     /// A handler without a rule: the function that is named after `variant`, or else the arm that
     /// dispatches it.
-    fn by_name(&self, family: &str, variant: Option<&str>, otherwise: &[&str]) -> Option<Handler> {
-        let syntax = self.syntax(family, MACHINE);
+    fn by_name(
+        &self,
+        protocol: &str,
+        variant: Option<&str>,
+        otherwise: &[&str],
+    ) -> Option<Handler> {
+        let syntax = self.syntax(protocol, MACHINE);
         let called = |name: &str| {
             let functions = syntax.functions.iter().filter(|it| it.name == name);
             functions.collect::<Vec<_>>()
@@ -85,12 +90,13 @@ impl<'a> Locator<'a> {
         Some(handler(function, None, line))
     }
 
-    /// The families whose state machines `family` embeds, as certification embeds the single
+    /// The protocols whose state machines `protocol` embeds, as certification embeds the single
     /// leader's log.
-    fn embedded(&self, family: &str) -> Vec<&'static str> {
-        let manifest = self.package(family).map(|it| self.sources.root.join(it).join("Cargo.toml"));
+    fn embedded(&self, protocol: &str) -> Vec<&'static str> {
+        let manifest =
+            self.package(protocol).map(|it| self.sources.root.join(it).join("Cargo.toml"));
         let manifest = manifest.and_then(|it| fs::read_to_string(it).ok()).unwrap_or_default();
-        let others = self.families.iter().map(|it| it.name).filter(|name| *name != family);
+        let others = self.protocols.iter().map(|it| it.name).filter(|name| *name != protocol);
         others.filter(|name| manifest.contains(&format!("\nholdfast-{name}"))).collect()
     }
 }
@@ -100,38 +106,38 @@ impl Locate for Locator<'_> {
         self.sources.place(entry)
     }
 
-    fn handlers(&self, family: &str, trigger: &Trigger) -> Vec<Handler> {
+    fn handlers(&self, protocol: &str, trigger: &Trigger) -> Vec<Handler> {
         let variants = trigger.variants();
-        let of_variant = |family: &str, variant: &String| {
+        let of_variant = |protocol: &str, variant: &String| {
             let kind = if matches!(trigger, Trigger::Timer(_)) { "timer" } else { "message" };
-            self.by_rule(family, |title| title.starts_with(&format!("On {kind} `{variant}`")))
+            self.by_rule(protocol, |title| title.starts_with(&format!("On {kind} `{variant}`")))
         };
         let (mut found, dispatchers): (_, &[_]) = match trigger {
-            Trigger::Start => (self.by_rule(family, |it| it.starts_with("On start")), &["start"]),
+            Trigger::Start => (self.by_rule(protocol, |it| it.starts_with("On start")), &["start"]),
             Trigger::Request { is_update, .. } => {
                 let other = if *is_update { "to read" } else { "to update" };
                 let is_meant =
                     |title: &str| title.starts_with("On request") && !title.contains(other);
-                (self.by_rule(family, is_meant), &DISPATCHERS[2..])
+                (self.by_rule(protocol, is_meant), &DISPATCHERS[2..])
             }
             Trigger::Message { .. } | Trigger::Timer(_) => (
-                variants.iter().take(1).flat_map(|it| of_variant(family, it)).collect(),
+                variants.iter().take(1).flat_map(|it| of_variant(protocol, it)).collect(),
                 &DISPATCHERS,
             ),
         };
         if found.is_empty() {
-            found.extend(self.by_name(family, variants.first().map(String::as_str), dispatchers));
+            found.extend(self.by_name(protocol, variants.first().map(String::as_str), dispatchers));
         }
         if let Some(inner) = variants.get(1) {
-            found.extend(self.embedded(family).into_iter().flat_map(|of| of_variant(of, inner)));
+            found.extend(self.embedded(protocol).into_iter().flat_map(|of| of_variant(of, inner)));
         }
         found
     }
 
-    fn definition(&self, family: &str, name: &str) -> Option<String> {
+    fn definition(&self, protocol: &str, name: &str) -> Option<String> {
         let root = &self.sources.root;
-        let theorems = self.package(family).map(|it| it.join("theorems"));
-        let own = self.folder(family, "").into_iter().chain(theorems);
+        let theorems = self.package(protocol).map(|it| it.join("theorems"));
+        let own = self.folder(protocol, "").into_iter().chain(theorems);
         let folders = own.chain(SHARED.map(PathBuf::from));
         let files = folders.flat_map(|it| files_below(&root.join(it), "rs").unwrap_or_default());
         let is_a_test = |file: &Path| file.iter().any(|it| it == "tests" || it == "tests.rs");
@@ -147,8 +153,8 @@ impl Locate for Locator<'_> {
         found.next()
     }
 
-    fn naming(&self, family: &str, folder: &str, variant: &str) -> Vec<String> {
-        let syntax = self.syntax(family, folder);
+    fn naming(&self, protocol: &str, folder: &str, variant: &str) -> Vec<String> {
+        let syntax = self.syntax(protocol, folder);
         let located = |it: &Function| {
             Some(format!("`{}` at {}:{}", it.name, it.file.display(), it.line_naming(variant)?))
         };
@@ -161,8 +167,8 @@ impl Locate for Locator<'_> {
         syntax.functions.iter().filter(|it| !is_postcondition(it)).filter_map(located).collect()
     }
 
-    fn function(&self, family: &str, folder: &str, name: &str) -> Option<String> {
-        let syntax = self.syntax(family, folder);
+    fn function(&self, protocol: &str, folder: &str, name: &str) -> Option<String> {
+        let syntax = self.syntax(protocol, folder);
         // If several functions have the name, assume that the longest does the work and the others
         // delegate to it.
         let found =
@@ -170,8 +176,8 @@ impl Locate for Locator<'_> {
         Some(format!("{}:{}", found.file.display(), found.line))
     }
 
-    fn path(&self, family: &str, folder: &str) -> Option<String> {
-        Some(self.folder(family, folder)?.display().to_string())
+    fn path(&self, protocol: &str, folder: &str) -> Option<String> {
+        Some(self.folder(protocol, folder)?.display().to_string())
     }
 }
 
@@ -188,7 +194,7 @@ mod tests {
     use holdfast_contract::vocabulary::ReplicaId;
 
     use super::*;
-    use crate::catalog::families;
+    use crate::catalog::protocols;
 
     /// The text of the line at `location`.
     fn line_at(sources: &Sources, location: &str) -> String {
@@ -200,12 +206,12 @@ mod tests {
 
     #[test]
     fn an_input_leads_to_its_rule_and_a_property_to_its_definition() {
-        let (sources, families) =
-            (Sources::nearest().expect("tests run in the checkout"), families());
-        let locator = Locator::new(&sources, &families);
-        let handlers = |family, text: &str| {
+        let (sources, protocols) =
+            (Sources::nearest().expect("tests run in the checkout"), protocols());
+        let locator = Locator::new(&sources, &protocols);
+        let handlers = |protocol, text: &str| {
             locator
-                .handlers(family, &Trigger::Message { from: ReplicaId(0), text: text.to_owned() })
+                .handlers(protocol, &Trigger::Message { from: ReplicaId(0), text: text.to_owned() })
         };
         let found = handlers("single-leader", "Vote { granted: true }");
         assert_eq!(found[0].rule.as_deref(), Some("2.6"));

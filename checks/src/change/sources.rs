@@ -8,7 +8,7 @@ use std::{env, fs};
 use holdfast_cluster::designs::DESIGNS;
 
 use super::row::Row;
-use crate::catalog::{AnyScenario, Family, is_own};
+use crate::catalog::{AnyProtocol, AnyScenario, is_own};
 use crate::error::Failure;
 use crate::files;
 
@@ -59,9 +59,9 @@ impl Sources {
         file.ancestors().find(is_package).unwrap_or(file)
     }
 
-    /// The folder of the package that has the scenarios of `family`, below the root.
-    pub(crate) fn package_of(&self, family: &Family) -> Option<&Path> {
-        let (file, ..) = self.row(family.entries().next()?)?;
+    /// The folder of the package that has the scenarios of `protocol`, below the root.
+    pub(crate) fn package_of(&self, protocol: &AnyProtocol) -> Option<&Path> {
+        let (file, ..) = self.row(protocol.entries().next()?)?;
         Some(self.package(file))
     }
 

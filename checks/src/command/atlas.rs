@@ -11,7 +11,7 @@ use super::Limits;
 use crate::atlas::leaderless::{self, Cell, LARGEST};
 use crate::atlas::multi_leader::{self, Chart, Mark, Row, charts};
 use crate::atlas::record::{self, Recorded};
-use crate::catalog::families;
+use crate::catalog::protocols;
 use crate::command::document::{Mapped, nearest_root, record_atlases};
 use crate::error::Failure;
 use crate::explore::interrupt;
@@ -31,8 +31,8 @@ it does not fail the command. A cell that could not be decided is shown as undec
 printed under each grid. For the lost writes of leaderless replication, add --writers 2 --readers 0 --network at-most-once to that \
 command, or --writers 1 if the versioning rule assumes a single writer.")]
 pub struct Atlas {
-    /// The family of protocols.
-    family: Mapped,
+    /// The protocol.
+    protocol: Mapped,
     /// The smallest n, for leaderless replication [default: 1].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=i64::from(LARGEST)))]
     from: Option<u8>,
@@ -58,10 +58,10 @@ pub struct Atlas {
 impl Atlas {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         if self.recorded {
-            write!(out, "{}", self.family.recorded(&nearest_root()?, &families())?)?;
+            write!(out, "{}", self.protocol.recorded(&nearest_root()?, &protocols())?)?;
             return Ok(Status::Fine);
         }
-        let is_truncated = match self.family {
+        let is_truncated = match self.protocol {
             Mapped::Leaderless => self.leaderless(out)?,
             Mapped::MultiLeader => self.multi_leader(out)?,
         };
@@ -78,7 +78,7 @@ impl Atlas {
         let cells = self.under_its_fault(cells, |cell: &Cell| cell.fault)?;
         interrupt::listen();
         let resources = self.limits.resources(std::iter::empty(), false);
-        let grades = leaderless::survey(&families(), &cells, self.time(), resources)?;
+        let grades = leaderless::survey(&protocols(), &cells, self.time(), resources)?;
         let letters = grades.iter().map(|grade| grade.letters().to_owned());
         let atlas = record::Atlas(cells.iter().map(Cell::name).zip(letters).collect());
         write!(out, "{}", leaderless::grid(&atlas))?;
@@ -93,14 +93,14 @@ impl Atlas {
             let said = "--from and --n are of leaderless replication: the charts of multi-leader replication have their own sizes";
             return Err(Failure::Usage(said.to_owned()));
         }
-        let families = families();
+        let protocols = protocols();
         let rows = charts().iter().flat_map(Chart::all_rows).collect();
         let rows = self.under_its_fault(rows, |row: &Row| row.fault)?;
         interrupt::listen();
         let resources = self.limits.resources(std::iter::empty(), false);
-        let found = multi_leader::survey(&families, &rows, self.time(), resources)?;
+        let found = multi_leader::survey(&protocols, &rows, self.time(), resources)?;
         let atlas = record::Atlas(rows.iter().map(Row::name).zip(found.clone()).collect());
-        write!(out, "{}", multi_leader::grid(&families, &atlas))?;
+        write!(out, "{}", multi_leader::grid(&protocols, &atlas))?;
         // A run with all faults also drops recorded lines whose questions no longer exist.
         self.record(atlas, self.fault.is_some(), out)?;
         Ok(found.iter().any(|marks| marks.0.values().any(|mark| *mark == Mark::Undecided)))

@@ -9,7 +9,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 
 use crate::bench::{Bar, Comparison, Plan, Processes, Report, Request, table};
-use crate::catalog::{families, find};
+use crate::catalog::{find, protocols};
 use crate::command::document::{nearest_root, record_measured};
 use crate::error::Failure;
 use crate::verdict::Status;
@@ -86,8 +86,8 @@ impl Bench {
         if self.scenarios.is_empty() {
             return Ok(plan);
         }
-        let families = families();
-        let compare = |name: &String| Ok(Comparison::in_speed(find(&families, name)?.name));
+        let protocols = protocols();
+        let compare = |name: &String| Ok(Comparison::in_speed(find(&protocols, name)?.name));
         let comparisons = self.scenarios.iter().map(compare).collect::<Result<_, Failure>>()?;
         Ok(Plan { comparisons, quick_tier: false, ..plan })
     }

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use crate::calls::read;
-use crate::catalog::{entries, families};
+use crate::catalog::{entries, protocols};
 use crate::error::Failure;
 use crate::files;
 use crate::report::{Tone, styled};
@@ -34,7 +34,7 @@ impl Judge {
     }
 
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        let families = families();
+        let protocols = protocols();
         let mut status = Status::Fine;
         for file in &self.files {
             let history =
@@ -42,7 +42,7 @@ impl Judge {
             let (calls, clients) = (history.operations().count(), history.sessions().len());
             writeln!(out, "{}: {calls} calls of {clients} clients", file.display())?;
             let mut told = BTreeSet::new();
-            for entry in entries(&families) {
+            for entry in entries(&protocols) {
                 let judged = entry.cluster.judge_history(&history);
                 for ((statement, _), kept) in entry.claims.iter().zip(judged) {
                     let Some(kept) = kept.filter(|_| statement.kind != Kind::Witness) else {

@@ -10,7 +10,7 @@ use holdfast_scenarios::invariants::{exemption, served};
 
 use super::Limits;
 use crate::catalog::variant::VARIANTS;
-use crate::catalog::{AnyScenario, Family, families, find, program};
+use crate::catalog::{AnyProtocol, AnyScenario, find, program, protocols};
 use crate::change::{Locator, Sources};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::context;
@@ -69,17 +69,17 @@ enum Format {
 
 impl Explain {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        let families = families();
+        let protocols = protocols();
         interrupt::listen();
         let (scenario, property) =
-            meant(&families, (&self.scenario, self.property.as_deref()), &self.limits)?;
+            meant(&protocols, (&self.scenario, self.property.as_deref()), &self.limits)?;
         if self.format == Format::Text
-            && print_exemption(find(&families, &scenario)?, property, out)?
+            && print_exemption(find(&protocols, &scenario)?, property, out)?
         {
             return Ok(Status::Fine);
         }
         let (Outcome { entry, judgement }, property) =
-            shown(&families, &scenario, property, &self.limits)?;
+            shown(&protocols, &scenario, property, &self.limits)?;
         let (exploration, judged) = (&judgement.exploration, &judgement.judged[property]);
         let trace = judged.trace.as_ref();
         // The states of an ITF file are those of the search.
@@ -124,7 +124,7 @@ impl Explain {
         }
         let status = ending(entry, exploration, judged, out)?;
         if !self.mermaid && status != Status::Fine {
-            diagnose(&families, entry, &judgement, judged, out)?;
+            diagnose(&protocols, entry, &judgement, judged, out)?;
         }
         if trace.is_none() && status == Status::Fine {
             if let Some((_, theorem)) =
@@ -162,11 +162,11 @@ fn film(
 /// The scenario and the property that a user means, who may have named a cell of the table of
 /// designs.
 pub(super) fn meant<'a>(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     (scenario, property): (&str, Option<&'a str>),
     limits: &Limits,
 ) -> Result<(String, Option<&'a str>), Failure> {
-    Ok(cell(families, (scenario, property), limits, &mut ())?.map_or_else(
+    Ok(cell(protocols, (scenario, property), limits, &mut ())?.map_or_else(
         || (scenario.to_owned(), property),
         |(cell, _)| (cell.scenario.to_owned(), Some(cell.property)),
     ))
@@ -179,7 +179,7 @@ pub(super) fn print_exemption(
     property: Option<&str>,
     out: &mut dyn Write,
 ) -> Result<bool, Failure> {
-    let exemption = property.and_then(|name| exemption(name, entry.family));
+    let exemption = property.and_then(|name| exemption(name, entry.protocol));
     exemption.iter().try_for_each(|it| writeln!(out, "{it}."))?;
     Ok(exemption.is_some())
 }
@@ -187,14 +187,14 @@ pub(super) fn print_exemption(
 /// Prints the handler and the check behind a panic, or behind a violation of `judged` that its row
 /// does not claim.
 fn diagnose(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     entry: &AnyScenario,
     judgement: &Judgement,
     judged: &Judged,
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
     let sources = Sources::nearest().ok();
-    let locator = sources.as_ref().map(|sources| Locator::new(sources, families));
+    let locator = sources.as_ref().map(|sources| Locator::new(sources, protocols));
     let locator: &dyn Locate = locator.as_ref().map_or(&(), |it| it);
     for difference in Difference::all(entry, judgement) {
         if difference.judged.is_none_or(|it| it.statement == judged.statement) {
@@ -207,14 +207,14 @@ fn diagnose(
 /// Finds the trace to show for a scenario, with the index of its property. A random run is taken
 /// again and shrunk.
 pub(super) fn shown<'a>(
-    families: &'a [Family],
+    protocols: &'a [AnyProtocol],
     scenario: &str,
     property: Option<&str>,
     limits: &Limits,
 ) -> Result<(Outcome<'a>, usize), Failure> {
-    let written = find(families, scenario)?;
+    let written = find(protocols, scenario)?;
     let (entry, index) = to_show(written, property)?;
-    let Some((_, runs, seed)) = RandomRuns::named(families, scenario) else {
+    let Some((_, runs, seed)) = RandomRuns::named(protocols, scenario) else {
         let mut judgement = nearest(entry, index, limits);
         if !std::ptr::eq(entry, written) || entry.section == VARIANTS {
             judgement.judged[index].claimed = None;
@@ -239,7 +239,7 @@ pub(crate) fn introduce(
 ) -> Result<(), Failure> {
     let Judged { statement, finding, .. } = judged;
     writeln!(out, "{}", styled(Tone::Loud, entry.question))?;
-    writeln!(out, "  scenario: {} ({}: {})", entry.name, entry.family, entry.section)?;
+    writeln!(out, "  scenario: {} ({}: {})", entry.name, entry.protocol, entry.section)?;
     for (label, text) in context(entry.name, statement.name) {
         writeln!(out, "  {}: {text}", label.to_lowercase())?;
     }

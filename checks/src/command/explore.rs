@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::Limits;
 use super::explain::{meant, print_exemption, shown};
-use crate::catalog::{families, find};
+use crate::catalog::{find, protocols};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::explorer::{Explorer, PORT};
@@ -35,15 +35,15 @@ pub struct Explore {
 
 impl Explore {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        let families = families();
+        let protocols = protocols();
         let meant = self
             .scenario
             .as_ref()
-            .map(|it| meant(&families, (it, self.property.as_deref()), &self.limits))
+            .map(|it| meant(&protocols, (it, self.property.as_deref()), &self.limits))
             .transpose()?;
         // Report a wrong name or a busy port before a long search.
         if let Some((name, property)) = &meant {
-            let entry = find(&families, name)?;
+            let entry = find(&protocols, name)?;
             if print_exemption(entry, *property, out)? {
                 return Ok(Status::Fine);
             }
@@ -52,7 +52,7 @@ impl Explore {
         let explorer = Explorer::bind(self.port)?;
         interrupt::listen();
         let found = meant
-            .map(|(name, property)| shown(&families, &name, property, &self.limits))
+            .map(|(name, property)| shown(&protocols, &name, property, &self.limits))
             .transpose()?;
         let exhibit = found.map(|(mut it, index)| {
             Exhibit::of(it.entry, vec![it.judgement.judged.swap_remove(index)])

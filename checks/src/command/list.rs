@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::Args;
 use holdfast_cluster::Tier;
 
-use crate::catalog::families;
+use crate::catalog::protocols;
 use crate::error::Failure;
 use crate::filter::search;
 use crate::report::{Tone, styled, terminal_width, wrap_whole};
@@ -15,15 +15,15 @@ use crate::verdict::Status;
 #[derive(Args, Debug)]
 pub struct List {
     /// Selects the scenarios to list: a subject such as "split brain", a database, or part of the
-    /// name of a family, section, scenario or property.
+    /// name of a protocol, section, scenario or property.
     filter: Vec<String>,
 }
 
 impl List {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        let families = families();
+        let protocols = protocols();
         let filter = Some(self.filter.join(" ")).filter(|it| !it.is_empty());
-        let selected = search(&families, filter.as_deref())?;
+        let selected = search(&protocols, filter.as_deref())?;
         let names = selected.iter().map(|entry| entry.name.len()).max().unwrap_or_default();
         let questions = selected.iter().map(|entry| entry.question.chars().count()).max();
         // On a narrow terminal, the question is printed on lines of its own.
@@ -31,10 +31,10 @@ impl List {
         let narrow = terminal_width().filter(|width| *width < wide);
         let mut section = ("", "");
         for entry in selected {
-            if section != (entry.family, entry.section) {
+            if section != (entry.protocol, entry.section) {
                 let gap = if section.0.is_empty() { "" } else { "\n" };
-                section = (entry.family, entry.section);
-                let heading = format!("{}: {}", entry.family, entry.section);
+                section = (entry.protocol, entry.section);
+                let heading = format!("{}: {}", entry.protocol, entry.section);
                 writeln!(out, "{gap}{}", styled(Tone::Loud, &heading))?;
             }
             let tier = match entry.tier {

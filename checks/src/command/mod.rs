@@ -41,7 +41,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use holdfast_scenarios::generated::GENERATED;
 use holdfast_scenarios::single_replica::SINGLE_REPLICA;
 
-use crate::catalog::{entries, families, is_own, program};
+use crate::catalog::{entries, is_own, program, protocols};
 use crate::error::Failure;
 use crate::filter::search;
 pub use crate::resources::Limits;
@@ -55,9 +55,7 @@ A scenario is a small cluster with fixed settings, client requests and limits on
 result for each of its properties, for example that an acknowledged write can be lost in 4 steps.
 This program visits every state that the cluster can reach, and fails if a result differs from its
 claim. It prints the shortest trace to an unexpected violation. It also fails if a claimed violation
-no longer occurs, or takes a different number of steps.
-
-A family is one protocol with all its settings and scenarios, such as single-leader.";
+no longer occurs, or takes a different number of steps.";
 
 const EXAMPLES: &str = "Examples:
   check                                        run the quick checks of all protocols
@@ -169,7 +167,7 @@ pub enum Command {
     /// satisfy.
     #[cfg(not(feature = "judge"))]
     Judge(calls::Judge),
-    /// Explores every configuration of a family, and prints a grid of the guarantees that hold in
+    /// Explores every configuration of a protocol, and prints a grid of the guarantees that hold in
     /// each.
     #[cfg(feature = "documents")]
     Atlas(atlas::Atlas),
@@ -279,13 +277,15 @@ fn with_run(mut words: Vec<OsString>, command: &clap::Command) -> Vec<OsString> 
             flags.any(|known| known.get_long() == Some(flag))
         }
         None => {
-            let families = families();
+            let protocols = protocols();
             let mut commands = command.get_subcommands().map(clap::Command::get_name);
             let is_misspelt = commands.any(|name| strsim::damerau_levenshtein(name, first) == 1);
             first == GENERATED
                 || first.ends_with(SINGLE_REPLICA)
-                || entries(&families).any(|it| it.name == first)
-                || !is_misspelt && !first.starts_with('-') && search(&families, Some(first)).is_ok()
+                || entries(&protocols).any(|it| it.name == first)
+                || !is_misspelt
+                    && !first.starts_with('-')
+                    && search(&protocols, Some(first)).is_ok()
         }
     };
     // Clap adds the command `help` only when it parses.

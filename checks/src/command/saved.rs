@@ -9,7 +9,7 @@ use holdfast_cluster::{Client, Environment, FaultBudget, Verdict};
 use holdfast_scenarios::generated::{SECTION, SEPARATOR};
 
 use crate::ask::Attempt;
-use crate::catalog::{self, AnyScenario, Configuration, Family};
+use crate::catalog::{self, AnyProtocol, AnyScenario, Configuration};
 use crate::explore::{AnyCluster, Resources, Trace};
 use crate::schedule::{self, Allowance, Schedule};
 use crate::source;
@@ -77,10 +77,11 @@ impl Saved {
         clients: &[Client],
         judged: impl Iterator<Item = &'a Judged>,
     ) -> String {
-        let (family, settings) = (self.configuration.family(), self.configuration.settings());
+        let (protocol, settings) =
+            (self.configuration.protocol_name(), self.configuration.settings());
         let with: String =
             settings.iter().map(|one| format!(" --{} {}", one.flag, one.value)).collect();
-        let question = format!("What does {family} replication keep with{with}?");
+        let question = format!("What does {protocol} replication keep with{with}?");
         let scenario = [
             self.configuration.source(),
             source::environment(environment),
@@ -93,28 +94,28 @@ impl Saved {
 /// Shrinks the violation in a generated scenario, and returns it as Rust source. `None` if
 /// `scenario` is not generated.
 pub(super) fn of_generated(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     scenario: &AnyScenario,
     judged: &Judged,
     resources: &Resources,
 ) -> Option<String> {
     let (_, features) =
         scenario.name.split_once(SEPARATOR).filter(|_| scenario.section == SECTION)?;
-    named(&features.replace(['+', '=', '/'], "-"), families, (scenario, judged), resources)
+    named(&features.replace(['+', '=', '/'], "-"), protocols, (scenario, judged), resources)
 }
 
 /// The violation `judged` of any scenario as a new one called `name`, with only the requests and
 /// faults that it needs.
 pub(super) fn named(
     name: &str,
-    families: &[Family],
+    protocols: &[AnyProtocol],
     (scenario, judged): (&AnyScenario, &Judged),
     resources: &Resources,
 ) -> Option<String> {
     let trace = judged.trace.as_ref()?;
     let settings = scenario.settings().iter().map(|setting| (setting.flag, setting.value.as_str()));
     let configuration =
-        catalog::family(families, scenario.family).ok()?.configured(settings).ok()?;
+        catalog::find_protocol(protocols, scenario.protocol).ok()?.configured(settings).ok()?;
     let saved = Saved::new(name, &configuration);
     let is_it = |statement: &Statement| *statement == judged.statement;
     // A property of quiescent states may need the whole fault budget.

@@ -10,7 +10,7 @@ use holdfast_contract::vocabulary::{ClientId, Key, Operation};
 use toml::{Table, Value, toml};
 
 use crate::catalog::Setting;
-use crate::catalog::{AnyScenario, Family, families, family, is_own, program};
+use crate::catalog::{AnyProtocol, AnyScenario, find_protocol, is_own, program, protocols};
 use crate::explore::Trace;
 use redis::{answer, command};
 
@@ -20,17 +20,17 @@ const DEADLINE: i64 = 1_000;
 
 /// The input of `node reenact`, or the reasons why nodes cannot reproduce the trace.
 pub(crate) fn directions(
-    family: &Family,
+    definition: &AnyProtocol,
     entry: &AnyScenario,
     story: &Story,
     acts: &[Act],
 ) -> Result<Table, Vec<String>> {
     let needed = |off| format!("a node has every safeguard, and this trace needs one off: {off}");
     let mut reasons: Vec<_> = entry.without().iter().map(needed).collect();
-    if entry.family == "sharded" {
+    if entry.protocol == "sharded" {
         reasons.push("nodes do not run this protocol".to_owned());
     }
-    let named = family.configured(entry.settings().iter().map(|it| (it.flag, &it.value)));
+    let named = definition.configured(entry.settings().iter().map(|it| (it.flag, &it.value)));
     if !named.is_ok_and(|it| entry.put_as().starts_with(&format!("{it:?} "))) {
         reasons
             .push("the scenario has a setting without a name, which only models have".to_owned());
@@ -69,7 +69,7 @@ pub(crate) fn directions(
         _ => None,
     }));
     Ok(toml! {
-        protocol = (protocol(entry.family))
+        protocol = (in_cluster_files(entry.protocol))
         replicas = replicas
         down = down
         lost = lost
@@ -82,17 +82,17 @@ pub(crate) fn directions(
 
 /// The command that reproduces `trace`, a violation of `property`, if nodes can take its steps.
 pub(crate) fn reenacting(entry: &AnyScenario, property: &str, trace: &Trace) -> Option<String> {
-    let (families, acts) = (families(), entry.cluster.acts(&trace.path)?);
-    directions(family(&families, entry.family).ok()?, entry, &trace.story, &acts).ok()?;
+    let (protocols, acts) = (protocols(), entry.cluster.acts(&trace.path)?);
+    directions(find_protocol(&protocols, entry.protocol).ok()?, entry, &trace.story, &acts).ok()?;
     Some(format!("{} reenact {} {property}", program(), entry.name))
 }
 
 /// The protocol's name in a cluster file.
-fn protocol(family: &str) -> String {
-    match family.strip_prefix("multi-leader").filter(|_| !is_own()) {
+fn in_cluster_files(protocol: &str) -> String {
+    match protocol.strip_prefix("multi-leader").filter(|_| !is_own()) {
         Some("") => "multi-leader/convergent".to_owned(),
         Some(name) => format!("multi-leader/{}", name.trim_start_matches('-')),
-        None => family.to_owned(),
+        None => protocol.to_owned(),
     }
 }
 
@@ -168,7 +168,7 @@ fn policies(entry: &AnyScenario) -> Table {
         return own_policies(entry);
     }
     let (mut own, mut log) = (Table::new(), Table::new());
-    let has_log = entry.family == "multi-leader-certification";
+    let has_log = entry.protocol == "multi-leader-certification";
     for Setting { flag, value } in entry.settings() {
         let value = match (*flag, value.as_str()) {
             // No trace in which members change gets here.
@@ -180,7 +180,7 @@ fn policies(entry: &AnyScenario) -> Table {
         let table = if is_own { &mut own } else { &mut log };
         table.insert((*flag).to_owned(), typed(flag, value));
     }
-    let is_log = entry.family == "single-leader" || has_log;
+    let is_log = entry.protocol == "single-leader" || has_log;
     if is_log {
         let table = if has_log { &mut log } else { &mut own };
         // Set the model's defaults explicitly where those of nodes differ.
@@ -193,7 +193,7 @@ fn policies(entry: &AnyScenario) -> Table {
     if has_log {
         own.insert("log".to_owned(), Value::Table(log));
     }
-    if entry.family == "multi-leader" {
+    if entry.protocol == "multi-leader" {
         leave_out_idle(entry, &mut own);
     }
     own

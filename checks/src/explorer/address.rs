@@ -1,6 +1,6 @@
 //! Reads and writes the Explorer's addresses.
 
-use crate::catalog::{families, find};
+use crate::catalog::{find, protocols};
 use crate::report::html::trace::Exhibit;
 
 /// The decoded parameters of an address.
@@ -33,7 +33,7 @@ pub(super) fn query_of(exhibit: &Exhibit) -> String {
         query += &format!("&property={}", judged.statement.name.replace(is_special, "-"));
     }
     // The clusters of `ask` and `simulate` depend on flags, so their names do not identify them.
-    if find(&families(), name).is_err() {
+    if find(&protocols(), name).is_err() {
         let settings = format!("{:?}", (&exhibit.question, &exhibit.situation, exhibit.path()));
         query += &format!("&settings={:08x}", crc32fast::hash(settings.as_bytes()));
     }

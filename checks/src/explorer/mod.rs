@@ -34,7 +34,7 @@ use std::sync::Arc;
 use holdfast_text::http::TEXT;
 use serde_json::Value;
 
-use crate::catalog::{Family, entries, families, find};
+use crate::catalog::{AnyProtocol, entries, find, protocols};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::report::html::trace::{Exhibit, film, spelt};
@@ -64,7 +64,7 @@ pub(crate) struct Explorer {
 
 /// What the threads of a server share.
 struct Server {
-    families: &'static [Family],
+    protocols: &'static [AnyProtocol],
     limits: Limits,
     /// The query of the address that was printed at the start, and the scenario that it opens.
     first: Option<(String, Arc<OpenScenario>)>,
@@ -136,9 +136,9 @@ impl Explorer {
         let first =
             exhibit.map(|exhibit| (query_of(&exhibit), OpenScenario::open(exhibit, limits)));
         // Searches outlive their requests, and the server never ends.
-        let families = &*Vec::leak(families());
-        let (opened, table) = (Searches::default(), Table::of(families, limits));
-        let server = Server { families, limits, first, opened, table };
+        let protocols = &*Vec::leak(protocols());
+        let (opened, table) = (Searches::default(), Table::of(protocols, limits));
+        let server = Server { protocols, limits, first, opened, table };
         http::serve(&self.listener, &|request| server.respond(request))
     }
 }
@@ -187,7 +187,7 @@ impl Server {
     }
 
     fn list(&self) -> String {
-        list(&Vec::from_iter(entries(self.families)))
+        list(&Vec::from_iter(entries(self.protocols)))
     }
 
     /// The table of designs, or the list of scenarios for a protocol that is not in that table.
@@ -211,9 +211,9 @@ impl Server {
         if query.name("settings").is_some() {
             return Err("another run printed this address: repeat its command".into());
         }
-        let (property, families, limits) = (query.name("property"), self.families, self.limits);
+        let (property, protocols, limits) = (query.name("property"), self.protocols, self.limits);
         let opened = self.opened.result(format!("{name} {property:?}"), GRACE, move |watch| {
-            let found = find(families, &name).and_then(|it| to_show(it, property.as_deref()));
+            let found = find(protocols, &name).and_then(|it| to_show(it, property.as_deref()));
             let (entry, property) = found.map_err(|failure| failure.to_string())?;
             Ok(OpenScenario::searched(entry, property, limits, watch))
         })?;

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::address::Query;
 use super::searches::{GRACE, Searches, Unanswered};
 use crate::catalog::variant::Variant;
-use crate::catalog::{Family, find, is_own};
+use crate::catalog::{AnyProtocol, find, is_own};
 use crate::designs::{Answer, Cell, Designs, Row};
 use crate::outcome::Outcome;
 use crate::report::html::designs::table;
@@ -23,7 +23,7 @@ use crate::run::rows;
 type Searched = Arc<(Cell, Vec<Outcome<'static>>)>;
 
 pub(super) struct Table {
-    families: &'static [Family],
+    protocols: &'static [AnyProtocol],
     limits: Limits,
     /// The rows of a user's protocol.
     own: Searches<Arc<Designs>>,
@@ -31,16 +31,16 @@ pub(super) struct Table {
 }
 
 impl Table {
-    pub(super) fn of(families: &'static [Family], limits: Limits) -> Self {
-        Self { families, limits, own: Searches::default(), cells: Searches::default() }
+    pub(super) fn of(protocols: &'static [AnyProtocol], limits: Limits) -> Self {
+        Self { protocols, limits, own: Searches::default(), cells: Searches::default() }
     }
 
-    /// The start page, with the form of a row if `query` names one. `None` if no family has
+    /// The start page, with the form of a row if `query` names one. `None` if no protocol has
     /// designs.
     pub(super) fn page(&self, query: &Query) -> Result<Option<String>, Unanswered> {
-        let Self { families, limits, .. } = *self;
+        let Self { protocols, limits, .. } = *self;
         let search = move |mut watch: &_| {
-            Designs::searched(families, &limits, &mut watch)
+            Designs::searched(protocols, &limits, &mut watch)
                 .map(Arc::new)
                 .map_err(|it| it.to_string())
         };
@@ -50,11 +50,12 @@ impl Table {
         let mut parts = row.as_deref().unwrap_or_default().split('+');
         let name = parts.next().and_then(|it| it.strip_prefix("design-"));
         let is_open = |row: &Row| Some(row.design.name) == name;
-        let family = families.iter().find(|of| of.designs.iter().any(|it| Some(it.name) == name));
+        let protocol =
+            protocols.iter().find(|of| of.designs.iter().any(|it| Some(it.name) == name));
         let mut fields = Vec::from_iter(parts.map(|it| it.split_once('=').unwrap_or((it, ""))));
         fields.extend(query.others("row"));
-        let open = match (&row, family.zip(designs.0.iter().find(|it| is_open(it)))) {
-            (_, Some((family, origin))) => opened(family, origin, &fields)?,
+        let open = match (&row, protocol.zip(designs.0.iter().find(|it| is_open(it)))) {
+            (_, Some((protocol, origin))) => opened(protocol, origin, &fields)?,
             (Some(row), None) => return Err(no_row(row).into()),
             (None, None) => String::new(),
         };
@@ -83,9 +84,9 @@ impl Table {
     pub(super) fn evidence(&self, query: &Query) -> Result<String, Unanswered> {
         let (row, searched) = self.searched(query)?;
         let (cell, outcomes) = &*searched;
-        let (variant, _) = Variant::named(self.families, &row).ok_or_else(|| no_row(&row))??;
+        let (variant, _) = Variant::named(self.protocols, &row).ok_or_else(|| no_row(&row))??;
         let claimed = cell.trials.iter().filter(|_| outcomes.is_empty());
-        let claimed = claimed.map(|(name, _)| Ok((find(self.families, name)?, None)));
+        let claimed = claimed.map(|(name, _)| Ok((find(self.protocols, name)?, None)));
         let mut trials = claimed.collect::<Result<Vec<_>, Unanswered>>()?;
         trials.extend(outcomes.iter().map(|it| (it.entry, Some(it))));
         let with = if variant.changes.is_empty() { "" } else { " with " };
@@ -99,11 +100,11 @@ impl Table {
     }
 
     fn searched(&self, query: &Query) -> Result<(String, Searched), Unanswered> {
-        let Self { families, limits, .. } = *self;
+        let Self { protocols, limits, .. } = *self;
         let (row, property) = (query.name("row").unwrap_or_default(), query.name("property"));
         let (name, own) = (format!("{row} {property:?}"), row.clone());
         let searched = self.cells.result(name, GRACE, move |mut watch| {
-            let cell = rows::cell(families, (&own, property.as_deref()), &limits, &mut watch);
+            let cell = rows::cell(protocols, (&own, property.as_deref()), &limits, &mut watch);
             cell.map_err(|it| it.to_string())?.map(Arc::new).ok_or_else(|| no_row(&own))
         })?;
         Ok((row, searched))

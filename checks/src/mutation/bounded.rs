@@ -8,7 +8,7 @@ use holdfast_cluster::{Tier, Verdict};
 use holdfast_switch::counters::with_call_limit;
 use serde::{Deserialize, Serialize};
 
-use crate::catalog::{AnyScenario, Family};
+use crate::catalog::{AnyProtocol, AnyScenario};
 use crate::explore::{
     Cause, Exploration, Reductions, SearchHandle, SearchOptions, Sought, Supervisor,
 };
@@ -38,13 +38,13 @@ impl Work {
     }
 }
 
-/// The names of the quick scenarios of `family`: handwritten, single-replica and generated ones.
+/// The names of the quick scenarios of `protocol`: handwritten, single-replica and generated ones.
 #[must_use]
-pub fn quick_scenarios(family: &Family) -> Vec<String> {
-    let single_replica = family.single_replica_cases();
-    let quick = family.entries().chain(&single_replica).filter(|entry| entry.tier == Tier::Quick);
+pub fn quick_scenarios(protocol: &AnyProtocol) -> Vec<String> {
+    let single_replica = protocol.single_replica_cases();
+    let quick = protocol.entries().chain(&single_replica).filter(|entry| entry.tier == Tier::Quick);
     let mut names = Vec::from_iter(quick.map(|entry| entry.name.to_owned()));
-    if let Some(generated) = family.generated() {
+    if let Some(generated) = protocol.generated() {
         names.extend(
             generated.plan(Tier::Quick).scenarios().map(|scenario| scenario.name.to_owned()),
         );

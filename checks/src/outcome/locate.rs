@@ -15,7 +15,8 @@ pub(crate) struct Handler {
     pub(crate) location: String,
 }
 
-/// Finds things in the sources of a family. A location is a file and a line: `src/protocol.rs:12`.
+/// Finds things in the sources of a protocol. A location is a file and a line:
+/// `src/protocol.rs:12`.
 pub(crate) trait Locate {
     /// The row of a scenario in its table.
     fn row(&self, _: &AnyScenario) -> Option<String> {
@@ -23,28 +24,28 @@ pub(crate) trait Locate {
     }
 
     /// The handlers of an input. There are several if the rule depends on the replica's role.
-    fn handlers(&self, _family: &str, _: &Trigger) -> Vec<Handler> {
+    fn handlers(&self, _protocol: &str, _: &Trigger) -> Vec<Handler> {
         Vec::new()
     }
 
     /// The definition of the property or the statement called `name`.
-    fn definition(&self, _family: &str, _name: &str) -> Option<String> {
+    fn definition(&self, _protocol: &str, _name: &str) -> Option<String> {
         None
     }
 
     /// The functions in `folder` that name a variant of a message or timer. Each is given with the
     /// line that names it.
-    fn naming(&self, _family: &str, _folder: &str, _variant: &str) -> Vec<String> {
+    fn naming(&self, _protocol: &str, _folder: &str, _variant: &str) -> Vec<String> {
         Vec::new()
     }
 
     /// The function called `name` in `folder`.
-    fn function(&self, _family: &str, _folder: &str, _name: &str) -> Option<String> {
+    fn function(&self, _protocol: &str, _folder: &str, _name: &str) -> Option<String> {
         None
     }
 
-    /// The path of a folder or file in the family's `src`.
-    fn path(&self, _family: &str, _folder: &str) -> Option<String> {
+    /// The path of a folder or file in the protocol's `src`.
+    fn path(&self, _protocol: &str, _folder: &str) -> Option<String> {
         None
     }
 }

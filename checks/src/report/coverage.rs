@@ -5,13 +5,13 @@ use std::io::{self, Write};
 
 use holdfast_cluster::Kind;
 
-use super::{Outcome, Tone, by_family, columns, styled};
+use super::{Outcome, Tone, by_protocol, columns, styled};
 use holdfast_text::thousands;
 
 /// The name under which reports list the tests of a black box's audit, after the kinds of steps.
 pub(super) const AUDIT: &str = "audit tests a merge";
 
-/// The coverage of one kind of step, in several scenarios of a family.
+/// The coverage of one kind of step, in several scenarios of a protocol.
 #[derive(Debug)]
 pub struct Covered<'a> {
     /// The kind of step.
@@ -22,7 +22,7 @@ pub struct Covered<'a> {
     pub scenarios: Vec<&'a str>,
 }
 
-/// The coverage of all kinds of steps in the scenarios of one family.
+/// The coverage of all kinds of steps in the scenarios of one protocol.
 #[must_use]
 pub fn covered<'a: 'b, 'b>(
     outcomes: impl IntoIterator<Item = &'b Outcome<'a>>,
@@ -43,15 +43,15 @@ pub fn covered<'a: 'b, 'b>(
     all
 }
 
-/// Writes the coverage by family.
+/// Writes the coverage by protocol.
 ///
 /// # Errors
 /// If `out` cannot be written.
 pub fn coverage(outcomes: &[Outcome<'_>], out: &mut dyn Write) -> io::Result<()> {
-    for (name, family) in by_family(outcomes) {
+    for (name, protocol) in by_protocol(outcomes) {
         let heading = format!("{name}: what was exercised");
         writeln!(out, "\n{}", styled(Tone::Loud, &heading))?;
-        writeln!(out, "{}", table(&Vec::from_iter(family)))?;
+        writeln!(out, "{}", table(&Vec::from_iter(protocol)))?;
     }
     Ok(())
 }

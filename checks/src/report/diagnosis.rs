@@ -46,7 +46,7 @@ impl<'a> Diagnosed<'a> {
     }
 
     fn handlers(&self, step: &StepReport) -> Vec<Handler> {
-        self.locator.handlers(self.difference.entry.family, &step.trigger)
+        self.locator.handlers(self.difference.entry.protocol, &step.trigger)
     }
 
     /// The handlers of the step that the check objected to.
@@ -56,19 +56,19 @@ impl<'a> Diagnosed<'a> {
 
     /// The file and line of the check that objected, or of the panic.
     pub(crate) fn check(&self) -> Option<String> {
-        let (family, Diagnosis { objection, panic, .. }) =
-            (self.difference.entry.family, &self.diagnosis);
+        let (protocol, Diagnosis { objection, panic, .. }) =
+            (self.difference.entry.protocol, &self.diagnosis);
         let Some(judged) = self.difference.judged else { return panic.clone() };
         if !self.difference.gravity.is_violation() {
             None
         } else if judged.statement.kind == Kind::Foundation {
-            self.locator.function(family, "machine", "is_obsolete")
+            self.locator.function(protocol, "machine", "is_obsolete")
         } else if let Some(objection) = objection {
             Some(objection.location.clone())
         } else if self.difference.gravity == Gravity::Proof {
-            self.locator.path(family, "proof/refinement")
+            self.locator.path(protocol, "proof/refinement")
         } else {
-            self.locator.definition(family, judged.statement.name)
+            self.locator.definition(protocol, judged.statement.name)
         }
     }
 
@@ -124,7 +124,7 @@ impl<'a> Diagnosed<'a> {
         let step = self.culprit().filter(|_| self.difference.gravity == Gravity::Proof)?;
         let variant = step.trigger.variants().into_iter().next()?;
         let places =
-            self.locator.naming(self.difference.entry.family, "proof/refinement", &variant);
+            self.locator.naming(self.difference.entry.protocol, "proof/refinement", &variant);
         let places = Some(places.join("; ")).filter(|it| !it.is_empty())?;
         Some(format!("The refinement mapping reads `{variant}` in {places}."))
     }

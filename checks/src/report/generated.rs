@@ -14,7 +14,7 @@ pub(crate) fn status_of(surveys: &[GeneratedResult]) -> Status {
     surveys.iter().map(GeneratedResult::status).max().unwrap_or(Status::Fine)
 }
 
-/// Prints, for each tier, a line for each family and a verdict.
+/// Prints, for each tier, a line for each protocol and a verdict.
 pub(crate) fn write(
     surveys: &[GeneratedResult],
     partition: Option<Partition>,
@@ -57,7 +57,7 @@ pub(crate) fn write(
 
 fn row(of: &GeneratedResult) -> Vec<String> {
     let counts = [of.scenarios, of.kept, of.coverage.covered, of.states].map(thousands);
-    [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
+    [&[of.protocol.to_owned()][..], &counts, &[seconds(of.time)]].concat()
 }
 
 /// Prints a table with a name and numbers in each row. A table that is too wide is omitted, since

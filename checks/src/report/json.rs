@@ -31,7 +31,7 @@ pub(super) fn write(
 
 pub(crate) fn report(findings: &Findings<'_>, locator: &dyn Locate) -> Value {
     let gaps = findings.gaps.iter().map(|gap| {
-        json!({ "family": gap.family, "missing": gap.to_string(), "explanation": gap.explained(locator) })
+        json!({ "family": gap.protocol, "missing": gap.to_string(), "explanation": gap.explained(locator) })
     });
     let stages = lines(findings)
         .map(|it| json!({ "stage": it.name, "status": word(it.status), "summary": it.text }));
@@ -44,7 +44,7 @@ pub(crate) fn report(findings: &Findings<'_>, locator: &dyn Locate) -> Value {
         })
     });
     let backlogs = findings.backlogs.iter().map(
-        |it| json!({ "family": it.family, "status": word(it.status()), "failure": it.sentences() }),
+        |it| json!({ "family": it.protocol, "status": word(it.status()), "failure": it.sentences() }),
     );
     let mut report = json!({
         "status": word(findings.status()),
@@ -79,10 +79,10 @@ pub(crate) fn report(findings: &Findings<'_>, locator: &dyn Locate) -> Value {
 }
 
 fn theorem(attempt: &TheoremResult, locator: &dyn Locate) -> Value {
-    let TheoremResult { family, theorem, time, .. } = attempt;
+    let TheoremResult { protocol, theorem, time, .. } = attempt;
     json!({
         "theorem": theorem.name,
-        "family": family,
+        "family": protocol,
         "status": word(attempt.status()),
         "verdict": attempt.verdict(),
         "reasons": attempt.reasons(locator),
@@ -142,7 +142,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) ->
         (if cost.is_update { "write" } else { "read" }, amounts)
     });
     let mut scenario = json!({
-        "family": entry.family,
+        "family": entry.protocol,
         "section": entry.section,
         "scenario": entry.name,
         "rows": entry.rows,
@@ -213,9 +213,9 @@ pub(crate) fn told(trace: Option<&Trace>) -> Value {
 }
 
 fn survey(survey: &GeneratedResult) -> Value {
-    let GeneratedResult { family, coverage, scenarios, kept, states, time, .. } = survey;
+    let GeneratedResult { protocol, coverage, scenarios, kept, states, time, .. } = survey;
     json!({
-        "family": family,
+        "family": protocol,
         "combinations": survey.combinations(),
         "status": word(survey.status()),
         "worlds": scenarios,
@@ -235,10 +235,10 @@ fn survey(survey: &GeneratedResult) -> Value {
 }
 
 fn single_replica_check(isolated: &SingleReplicaResult) -> Value {
-    let SingleReplicaResult { family, scenarios, passed, states, time, whole, .. } = isolated;
+    let SingleReplicaResult { protocol, scenarios, passed, states, time, whole, .. } = isolated;
     let run = whole.as_ref().and_then(|it| it.found.as_ref());
     json!({
-        "family": family,
+        "family": protocol,
         "status": word(isolated.status()),
         "worlds": scenarios,
         "right": passed.len(),

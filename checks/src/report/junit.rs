@@ -113,7 +113,7 @@ fn cases(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) -> Ve
     let told: Vec<_> = told.chain(panic).collect();
     // The time of a scenario is divided among its cases.
     let seconds = judgement.exploration.time.as_secs_f64() / told.len() as f64;
-    let class = format!("{}.{}", entry.family, entry.name);
+    let class = format!("{}.{}", entry.protocol, entry.name);
     let case = |(name, problem)| Case { name, class: class.clone(), seconds, problem };
     told.into_iter().map(case).collect()
 }
@@ -123,7 +123,7 @@ fn of_theorem(attempt: &TheoremResult, locator: &dyn Locate) -> Case {
         let steps = Some(attempt.reasons(locator).join("\n"));
         Problem { kind, message: attempt.verdict().to_owned(), steps }
     });
-    let (name, class) = (attempt.theorem.name, format!("{}.theorems", attempt.family));
+    let (name, class) = (attempt.theorem.name, format!("{}.theorems", attempt.protocol));
     Case { name, class, seconds: attempt.time.as_secs_f64(), problem }
 }
 
@@ -134,7 +134,7 @@ fn of_single_replicas(findings: &Findings<'_>) -> Vec<Case> {
     passed
         .map(|(of, name)| {
             let seconds = of.time.as_secs_f64() / of.explored as f64;
-            Case { name, class: format!("{}.single-replica", of.family), seconds, problem: None }
+            Case { name, class: format!("{}.single-replica", of.protocol), seconds, problem: None }
         })
         .collect()
 }

@@ -27,8 +27,10 @@ pub(super) fn write(
         by_section(&outcomes).map(|(heading, all)| format!("### {heading}\n\n{}", verdicts(all))),
     );
     if !findings.theorems.is_empty() {
-        let rows =
-            findings.theorems.iter().map(|it| [it.theorem.name, it.family, it.verdict()].map(cell));
+        let rows = findings
+            .theorems
+            .iter()
+            .map(|it| [it.theorem.name, it.protocol, it.verdict()].map(cell));
         parts.push(format!(
             "### Theorems\n\n{}",
             table(&["theorem", "protocol", "verdict"], 0..0, rows)

@@ -122,20 +122,20 @@ fn count(outcomes: &[Outcome<'_>], wanted: Status) -> usize {
     outcomes.iter().filter(|outcome| outcome.judgement.status() == wanted).count()
 }
 
-/// The outcomes, grouped by the name of their family.
-fn by_family<'a>(
+/// The outcomes, grouped by the name of their protocol.
+fn by_protocol<'a>(
     outcomes: &'a [Outcome<'a>],
 ) -> impl Iterator<Item = (&'a str, &'a [Outcome<'a>])> {
-    let chunks = outcomes.chunk_by(|one, other| one.entry.family == other.entry.family);
-    chunks.map(|chunk| (chunk[0].entry.family, chunk))
+    let chunks = outcomes.chunk_by(|one, other| one.entry.protocol == other.entry.protocol);
+    chunks.map(|chunk| (chunk[0].entry.protocol, chunk))
 }
 
 /// The outcomes, grouped by section, with its heading.
 fn by_section<'a>(
     outcomes: &'a [Outcome<'a>],
 ) -> impl Iterator<Item = (String, &'a [Outcome<'a>])> {
-    let heading = |of: &Outcome<'_>| format!("{}: {}", of.entry.family, of.entry.section);
-    let section = |of: &Outcome<'a>| (of.entry.family, of.entry.section);
+    let heading = |of: &Outcome<'_>| format!("{}: {}", of.entry.protocol, of.entry.section);
+    let section = |of: &Outcome<'a>| (of.entry.protocol, of.entry.section);
     let chunks = outcomes.chunk_by(move |one, other| section(one) == section(other));
     chunks.map(move |chunk| (heading(&chunk[0]), chunk))
 }

@@ -12,7 +12,7 @@ use holdfast_text::seconds;
 impl RandomResult {
     pub(super) fn json(&self, status: &str) -> Value {
         json!({
-            "family": self.family,
+            "family": self.protocol,
             "status": status,
             "runs": self.runs,
             "steps": self.steps,
@@ -39,10 +39,10 @@ pub(super) fn line(results: &[RandomResult]) -> String {
 
 /// A clause that counts the undecided runs, if there are any.
 pub(crate) fn undecided(results: &[RandomResult]) -> String {
-    let first = results.iter().find_map(|it| Some((it.family, it.undecided.first()?)));
-    first.map_or_else(String::new, |(family, seed)| {
+    let first = results.iter().find_map(|it| Some((it.protocol, it.undecided.first()?)));
+    first.map_or_else(String::new, |(protocol, seed)| {
         let count = sum(results, |it| it.undecided.len());
-        format!(", and the reference could not decide {count}, such as {family}:seed={seed}")
+        format!(", and the reference could not decide {count}, such as {protocol}:seed={seed}")
     })
 }
 

@@ -54,7 +54,7 @@ pub(super) fn line(isolated: &[SingleReplicaResult]) -> String {
     format!("Single-replica check: {right} of {all} cases passed{end}.")
 }
 
-/// Prints a line for each family, and a verdict.
+/// Prints a line for each protocol, and a verdict.
 pub(crate) fn write(
     isolated: &[SingleReplicaResult],
     width: usize,
@@ -65,7 +65,7 @@ pub(crate) fn write(
     }
     let row = |of: &SingleReplicaResult| {
         let counts = [of.scenarios, of.passed.len(), of.states].map(thousands);
-        [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
+        [&[of.protocol.to_owned()][..], &counts, &[seconds(of.time)]].concat()
     };
     let heads = ["single replica", "cases", "passed", "states", "time"];
     generated::table(&heads, isolated.iter().map(row), width, out)?;

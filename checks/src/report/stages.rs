@@ -75,7 +75,8 @@ pub(super) fn lines(findings: &Findings<'_>) -> impl Iterator<Item = Line> {
 }
 
 fn vectors(Findings { vectors, .. }: &Findings<'_>) -> String {
-    let changed: Vec<_> = vectors.iter().filter(|it| !it.is_empty()).map(|it| it.family).collect();
+    let changed: Vec<_> =
+        vectors.iter().filter(|it| !it.is_empty()).map(|it| it.protocol).collect();
     match changed[..] {
         [] => {
             format!("No recorded step changed in the {} test vectors.", sum(vectors, |it| it.cases))

@@ -110,7 +110,7 @@ fn write_at(
         verdict(findings, took, width, out)?;
     }
     unfinished(findings, width, out)?;
-    let has = |family| findings.random.iter().any(|it| it.family == family);
+    let has = |protocol| findings.random.iter().any(|it| it.protocol == protocol);
     if has("single-leader") && !has("multi-leader-certification") && !findings.has_harm() {
         let said = "Certification runs on this protocol's log, and was not checked. After a change, check it too.";
         paragraph(Tone::Open, said, width, out)?;
@@ -255,7 +255,7 @@ fn remaining(findings: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) ->
     sentences
 }
 
-/// For each broken property of a family the first difference, with the number of others. Each
+/// For each broken property of a protocol the first difference, with the number of others. Each
 /// postcondition counts as a property, and each claim that may be accepted stands for itself.
 fn grouped<'a>(
     alike: impl Iterator<Item = &'a Difference<'a>>,
@@ -263,7 +263,7 @@ fn grouped<'a>(
     let key = |it: &Difference<'a>| {
         let is_of_steps = it.gravity == Gravity::Check && it.name == "steps-are-right";
         let violation = it.trace.and_then(|trace| trace.violation.as_ref());
-        (it.entry.family, it.name, violation.filter(|_| is_of_steps))
+        (it.entry.protocol, it.name, violation.filter(|_| is_of_steps))
     };
     let mut groups: Vec<(&Difference<'_>, usize)> = Vec::new();
     for it in alike {
@@ -292,7 +292,7 @@ pub(crate) fn in_full(
         Some(diagnosed.headline()),
         judged.map(|judged| rule(&judged.statement)),
         judged.and_then(|judged| served(judged.statement.name)),
-        Some(format!("Scenario: {} ({}): {}", entry.name, entry.family, entry.question)),
+        Some(format!("Scenario: {} ({}): {}", entry.name, entry.protocol, entry.question)),
         remarks.locator.row(entry).map(|place| format!("Row: {place}")),
         Some(format!("Configuration: {}", configuration(entry.settings()))),
     ];
@@ -323,7 +323,7 @@ pub(crate) fn in_full(
     writeln!(out)?;
     if others > 0 {
         let (count, verb) = scenarios(others, "differs", "differ");
-        writeln!(out, "  {count} of {} {verb} in the same property.\n", entry.family)?;
+        writeln!(out, "  {count} of {} {verb} in the same property.\n", entry.protocol)?;
     }
     let judged = judged.filter(|_| difference.gravity == Gravity::Guarantee);
     match judged.and_then(|judged| (remarks.row)((entry, judged))) {

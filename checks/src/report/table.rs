@@ -9,7 +9,7 @@ use holdfast_cluster::Verdict;
 use super::diagnosis::Diagnosed;
 use super::tone::{Tone, styled};
 use super::{
-    Findings, Outcome, by_family, by_section, columns, count, generated, rule, single_replica,
+    Findings, Outcome, by_protocol, by_section, columns, count, generated, rule, single_replica,
     status, terminal_width, theorems, trace, width, wrap_whole,
 };
 use crate::explore::{End, Exploration, Kept};
@@ -38,7 +38,7 @@ pub(super) fn write(
     }
     let width = width();
     findings.fallbacks.iter().try_for_each(|it| it.write(locator, width, out))?;
-    families(&findings.scenarios, width, out)?;
+    protocols(&findings.scenarios, width, out)?;
     summary(outcomes, out)?;
     single_replica::write_whole_runs(&findings.single_replica, (width, super::Length::Whole), out)?;
     single_replica::write(&findings.single_replica, width, out)?;
@@ -57,12 +57,12 @@ pub(super) fn write(
     Ok(())
 }
 
-/// A line for each family, if there are several.
-fn families(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::Result<()> {
-    if by_family(outcomes).count() < 2 {
+/// A line for each protocol, if there are several.
+fn protocols(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::Result<()> {
+    if by_protocol(outcomes).count() < 2 {
         return Ok(());
     }
-    let rows = by_family(outcomes).chain([("all", outcomes)]).map(|(name, outcomes)| {
+    let rows = by_protocol(outcomes).chain([("all", outcomes)]).map(|(name, outcomes)| {
         let explorations = || outcomes.iter().map(|outcome| &outcome.judgement.exploration);
         vec![
             name.to_owned(),

@@ -10,7 +10,7 @@ use holdfast_scenarios::generated::random::{Backlog, BacklogFailure};
 use serde_json::Value;
 
 use super::{Format, Outcome, Remarks, write_results};
-use crate::catalog::{families, find};
+use crate::catalog::{find, protocols};
 use crate::change::Sources;
 use crate::run::findings::Findings;
 use crate::run::gaps::{Deliverer, Gap};
@@ -24,7 +24,7 @@ use crate::verdict::{Finding, Status};
 
 /// A search that violates a claim.
 fn violation() -> Outcome<'static> {
-    let mut entry = find(&families(), "design-home-regions-read").expect("a scenario").clone();
+    let mut entry = find(&protocols(), "design-home-regions-read").expect("a scenario").clone();
     entry.name = "wrong";
     entry.claims[1].1 = Verdict::Holds;
     explore(vec![Box::leak(Box::new(entry))], &Default::default(), false).remove(0)
@@ -76,7 +76,7 @@ fn fail(stage: Stage, findings: &mut Findings<'_>) -> (&'static str, bool) {
         Stage::FollowUp => {
             let form = Form::Timer("gossip");
             findings.gaps.push(Gap {
-                family: "",
+                protocol: "",
                 stage: Deliverer::Scenarios,
                 form,
                 is_produced: true,
@@ -103,9 +103,10 @@ fn printed(findings: &Findings<'_>, format: Format) -> String {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn all_formats_agree_whichever_stage_fails() {
-    let (families, sources) = (families(), Sources::nearest().expect("tests run in a checkout"));
+    let (protocols, sources) = (protocols(), Sources::nearest().expect("tests run in a checkout"));
     let options = Options { filter: Some("home-region"), ..Options::default() };
-    let plan = Plan::new((&families, Owner::Holdfast), Some(&sources), options).expect("a family");
+    let plan =
+        Plan::new((&protocols, Owner::Holdfast), Some(&sources), options).expect("a protocol");
     let passed = run(&plan, &|_, _| ()).expect("the vectors can be read");
     assert_eq!((passed.status(), passed.headline()), (Status::Fine, None));
     let junit = printed(&passed, Format::Junit);

@@ -18,7 +18,7 @@ impl TheoremResult {
         out: &mut dyn Write,
     ) -> io::Result<()> {
         let name = self.theorem.name;
-        writeln!(out, "  The theorem {name} ({}) is {}.", self.family, self.verdict())?;
+        writeln!(out, "  The theorem {name} ({}) is {}.", self.protocol, self.verdict())?;
         for reason in self.reasons(locator) {
             writeln!(out, "    {}", wrap_whole(&reason, width.saturating_sub(4)).join("\n    "))?;
         }

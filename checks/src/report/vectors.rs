@@ -15,7 +15,7 @@ impl BehaviourDiff {
         let changed = self.changed.iter().map(|it| it.cases).sum();
         format!(
             "The behaviour diff of {} ({} of {} recorded cases changed):",
-            self.family,
+            self.protocol,
             thousands(changed),
             thousands(self.cases)
         )
@@ -34,7 +34,7 @@ impl BehaviourDiff {
     pub(super) fn json(&self, status: &str) -> Value {
         let step = |it: &ChangedStep| json!({ "change": it.sentence, "location": it.location, "cases": it.cases });
         json!({
-            "family": self.family,
+            "family": self.protocol,
             "status": status,
             "cases": self.cases,
             "steps": self.steps,

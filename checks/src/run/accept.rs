@@ -22,14 +22,14 @@ pub(crate) fn accept(plan: &Plan<'_>, findings: &mut Findings<'_>) -> Result<Vec
             written.push(format!("The test vectors were not rewritten, because {why}."));
             break;
         }
-        let specified = SPECIFIED.iter().find(|it| it.family == diff.family);
+        let specified = SPECIFIED.iter().find(|it| it.protocol == diff.protocol);
         written.extend(specified.map(|it| it.accept(&sources.root)).transpose()?);
         diff.is_accepted = true;
     }
     written.extend(change::accept(sources, &mut findings.scenarios, named)?);
     // This project can be built without some of its protocols.
     let is_whole = plan.owner == Owner::User || cfg!(feature = "documents");
-    let all = Vec::from_iter(entries(plan.families));
+    let all = Vec::from_iter(entries(plan.protocols));
     // After Ctrl-C, the plan of the generated scenarios is incomplete.
     let generated = if findings.is_interrupted { &mut [][..] } else { &mut findings.generated };
     written.extend(std::mem::take(&mut findings.counts).record(

@@ -10,41 +10,42 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_cluster::traffic::{Form, Forms, Traffic};
 
-use crate::catalog::Family;
+use crate::catalog::AnyProtocol;
 use crate::run::gaps::{Deliverer, Gap};
 
-/// The traffic of each family in each stage.
+/// The traffic of each protocol in each stage.
 #[derive(Debug, Default)]
 pub(crate) struct Deliveries(BTreeMap<(&'static str, Deliverer), Traffic>);
 
 impl Deliveries {
-    /// Records the traffic of these `families`, and of no others.
-    pub(crate) fn of(families: &[&Family]) -> Self {
-        let stages =
-            |it: &&Family| [(it.name, Deliverer::SingleReplica), (it.name, Deliverer::Scenarios)];
-        Self(families.iter().flat_map(stages).map(|key| (key, Traffic::default())).collect())
+    /// Records the traffic of these `protocols`, and of no others.
+    pub(crate) fn of(protocols: &[&AnyProtocol]) -> Self {
+        let stages = |it: &&AnyProtocol| {
+            [(it.name, Deliverer::SingleReplica), (it.name, Deliverer::Scenarios)]
+        };
+        Self(protocols.iter().flat_map(stages).map(|key| (key, Traffic::default())).collect())
     }
 
-    pub(crate) fn traffic(&self, family: &'static str, stage: Deliverer) -> Option<&Traffic> {
-        self.0.get(&(family, stage))
+    pub(crate) fn traffic(&self, protocol: &'static str, stage: Deliverer) -> Option<&Traffic> {
+        self.0.get(&(protocol, stage))
     }
 
-    /// The gaps in the `complete` stages of `family`, except those that it lists with a reason.
-    pub(crate) fn gaps(&self, family: &Family, complete: &[Deliverer]) -> Vec<Gap> {
+    /// The gaps in the `complete` stages of `protocol`, except those that it lists with a reason.
+    pub(crate) fn gaps(&self, protocol: &AnyProtocol, complete: &[Deliverer]) -> Vec<Gap> {
         let all = [Deliverer::SingleReplica, Deliverer::Scenarios]
-            .map(|it| self.traffic(family.name, it));
+            .map(|it| self.traffic(protocol.name, it));
         let produced: Forms = all.into_iter().flatten().flat_map(Traffic::produced).collect();
         let mut gaps = Vec::new();
         for &stage in complete {
-            let delivered = self.traffic(family.name, stage).map(Traffic::delivered);
+            let delivered = self.traffic(protocol.name, stage).map(Traffic::delivered);
             let gap = |form: &Form, is_produced| Gap {
-                family: family.name,
+                protocol: protocol.name,
                 stage,
                 form: form.clone(),
                 is_produced,
             };
             let is_excused = |form: &Form| {
-                family
+                protocol
                     .omissions
                     .never_delivered
                     .iter()

@@ -71,7 +71,7 @@ impl Caller for Batch<'_> {
     fn traffic(&self, job: usize) -> Option<&Traffic> {
         // Only the quick tier counts, so that the result is the same with any other tier beside it.
         let entry = Some(self.entries[job]).filter(|it| it.tier == Tier::Quick)?;
-        self.deliveries.traffic(entry.family, Deliverer::Scenarios)
+        self.deliveries.traffic(entry.protocol, Deliverer::Scenarios)
     }
 }
 

@@ -54,8 +54,8 @@ pub(crate) struct Findings<'a> {
     pub(crate) theorems: Vec<TheoremResult>,
     pub(crate) stateright: Vec<StaterightResult>,
     pub(crate) gaps: Vec<Gap>,
-    /// The entries of `NEVER_DELIVERED` of the families in the run, each after the name of its
-    /// family.
+    /// The entries of `NEVER_DELIVERED` of the protocols in the run, each after the name of its
+    /// protocol.
     pub(crate) excused: Vec<String>,
     /// Whether `--fail-fast` or Ctrl-C has ended the run.
     pub(crate) has_stopped: bool,
@@ -170,7 +170,7 @@ impl<'a> Findings<'a> {
     pub(crate) fn changed_behaviour(&self) -> Vec<String> {
         let open = self.vectors.iter().filter(|it| it.gravity().is_some());
         open.flat_map(|diff| {
-            diff.sentences().into_iter().map(|it| format!("{}: {it}", diff.family))
+            diff.sentences().into_iter().map(|it| format!("{}: {it}", diff.protocol))
         })
         .collect()
     }
@@ -185,34 +185,35 @@ impl<'a> Findings<'a> {
         self.gravities(&self.differences()).iter().any(|it| it.is_violation())
     }
 
-    /// The family with the most serious violation, if that is not known to harm clients.
-    pub(super) fn suspected_family(&self) -> Option<&'static str> {
+    /// The protocol with the most serious violation, if that is not known to harm clients.
+    pub(super) fn suspected_protocol(&self) -> Option<&'static str> {
         let gravest = *self.differences().first()?;
-        matches!(gravest.gravity, Gravity::Proof | Gravity::Check).then_some(gravest.entry.family)
+        matches!(gravest.gravity, Gravity::Proof | Gravity::Check).then_some(gravest.entry.protocol)
     }
 
-    /// Whether `family` behaves differently than recorded, takes a step that a check rejects or
+    /// Whether `protocol` behaves differently than recorded, takes a step that a check rejects or
     /// `is_remapped`, while no client is known to be harmed.
-    pub(super) fn is_in_question(&self, family: &str, is_remapped: bool) -> bool {
+    pub(super) fn is_in_question(&self, protocol: &str, is_remapped: bool) -> bool {
         let differences = self.differences();
         let is_rejected =
-            |it: &Difference<'_>| it.entry.family == family && it.gravity.is_violation();
-        let has_changed = self.vectors.iter().any(|it| it.family == family && !it.is_empty());
+            |it: &Difference<'_>| it.entry.protocol == protocol && it.gravity.is_violation();
+        let has_changed = self.vectors.iter().any(|it| it.protocol == protocol && !it.is_empty());
         (is_remapped || has_changed || differences.iter().any(is_rejected))
             && self.gravities(&differences).first().is_none_or(|it| *it >= Gravity::Proof)
     }
 
-    /// Whether each family with a step that its proof rejects has passed all workloads that it has
-    /// faced, the longer ones too.
+    /// Whether each protocol with a step that its proof rejects has passed all workloads that it
+    /// has faced, the longer ones too.
     pub(crate) fn is_harmless_so_far(&self) -> bool {
-        let has_passed =
-            |family| self.longer_workloads.iter().any(|it| it.family == family && it.passed > 0);
+        let has_passed = |protocol| {
+            self.longer_workloads.iter().any(|it| it.protocol == protocol && it.passed > 0)
+        };
         let mut rejected = self.differences();
         rejected.retain(|it| it.gravity == Gravity::Proof);
         [Stage::Workloads, Stage::LongerWorkloads]
             .iter()
             .all(|it| self.status_of(*it) == Some(Status::Fine))
-            && rejected.iter().all(|it| has_passed(it.entry.family))
+            && rejected.iter().all(|it| has_passed(it.entry.protocol))
             && self.refuted().next().is_none()
             && self.partition.is_none()
             && !self.is_interrupted
@@ -332,7 +333,7 @@ impl<'a> Findings<'a> {
             let theorem = self.refuted().find(|_| gravity == Gravity::Proof);
             let check = check.or(theorem.map(|it| format!("the theorem {}", it.theorem.name)));
             let backlog = self.backlogs.iter().find(|it| it.gravity() == Some(gravity));
-            let check = check.or(backlog.map(|it| format!("a backlog run of {}", it.family)));
+            let check = check.or(backlog.map(|it| format!("a backlog run of {}", it.protocol)));
             let bounds = match gravity == Gravity::Proof && self.is_harmless_so_far() {
                 true => {
                     " No client gets a wrong answer in the explored workloads, which have up to three \

@@ -19,7 +19,7 @@ pub(crate) enum Deliverer {
 /// Something that a stage never delivered.
 #[derive(Clone, Debug)]
 pub(crate) struct Gap {
-    pub(crate) family: &'static str,
+    pub(crate) protocol: &'static str,
     pub(crate) stage: Deliverer,
     pub(crate) form: Form,
     /// Whether the code was seen to send it, or declares it. Otherwise the field only ever had its
@@ -53,34 +53,34 @@ impl Gap {
                 format!("delivered a message in which `{field}` is {value}{although}")
             }
         };
-        format!("{stage} of {} never {missing}. {}", self.family, self.remedy(locator))
+        format!("{stage} of {} never {missing}. {}", self.protocol, self.remedy(locator))
     }
 
     fn remedy(&self, locator: &dyn Locate) -> String {
         let at = |place: Option<String>| place.map(|it| format!(", at {it}")).unwrap_or_default();
         match (self.stage, &self.form) {
             (Deliverer::Scenarios, _) => {
-                let table = locator.path(self.family, "scenarios").map(|it| format!(" to {it}"));
+                let table = locator.path(self.protocol, "scenarios").map(|it| format!(" to {it}"));
                 format!(
                     "Add a scenario{} whose settings and faults reach it.",
                     table.unwrap_or_default()
                 )
             }
             (Deliverer::SingleReplica, Form::Timer(_)) => {
-                let cases = at(locator.function(self.family, "single_replica", "cases"));
+                let cases = at(locator.function(self.protocol, "single_replica", "cases"));
                 format!("Add a single-replica scenario in which the timer is armed{cases}.")
             }
             (Deliverer::SingleReplica, form @ (Form::Message(_) | Form::Field { .. })) => {
                 let places = match form {
                     Form::Field { field, .. } => locator.naming(
-                        self.family,
+                        self.protocol,
                         "single_replica",
                         field.split('.').next().unwrap_or(field),
                     ),
                     Form::Message(_) | Form::Timer(_) => Vec::new(),
                 };
                 if places.is_empty() {
-                    let inputs = at(locator.function(self.family, "single_replica", "inputs"));
+                    let inputs = at(locator.function(self.protocol, "single_replica", "inputs"));
                     return format!("Let the simulated peers send it, in `Peers::inputs`{inputs}.");
                 }
                 format!("Let the simulated peers vary the field, in {}.", places.join(" or "))

@@ -121,7 +121,7 @@ fn has_to_stop(plan: &Plan<'_>, findings: &Findings<'_>) -> bool {
 /// show whether the step harms clients.
 fn is_skipped(stage: Stage, plan: &Plan<'_>, findings: &Findings<'_>) -> bool {
     let seeks_harm = matches!(stage, Stage::RandomRuns | Stage::Workloads | Stage::LongerWorkloads);
-    has_to_stop(plan, findings) && !(seeks_harm && findings.suspected_family().is_some())
+    has_to_stop(plan, findings) && !(seeks_harm && findings.suspected_protocol().is_some())
 }
 
 fn perform<'a>(
@@ -130,7 +130,7 @@ fn perform<'a>(
     scenarios: &mut Scenarios<'_, 'a>,
     findings: &mut Findings<'a>,
 ) -> Result<(), Failure> {
-    let only = findings.suspected_family().filter(|_| has_to_stop(plan, findings));
+    let only = findings.suspected_protocol().filter(|_| has_to_stop(plan, findings));
     let mut explore = |part| scenarios.run(part, &mut findings.scenarios);
     match stage {
         Stage::Vectors => findings.vectors = vectors::run(plan)?,

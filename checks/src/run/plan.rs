@@ -1,4 +1,4 @@
-//! Decides what a run checks, and which families come first.
+//! Decides what a run checks, and which protocols come first.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use holdfast_scenarios::single_replica::SINGLE_REPLICA;
 
 use super::deliveries::Deliveries;
 use super::exploring::Exploring;
-use crate::catalog::{AnyScenario, Family, family, find};
+use crate::catalog::{AnyProtocol, AnyScenario, find, find_protocol};
 use crate::change::{Changed, Sources, reaching};
 use crate::error::Failure;
 use crate::explore::Storage;
@@ -46,17 +46,17 @@ pub(crate) struct Options<'a> {
 }
 
 pub(crate) struct Plan<'a> {
-    pub(crate) families: &'a [Family],
+    pub(crate) protocols: &'a [AnyProtocol],
     pub(crate) owner: Owner,
     pub(crate) sources: Option<&'a Sources>,
     pub(crate) options: Options<'a>,
     pub(crate) storage: Storage,
     pub(crate) scenarios: Vec<&'a AnyScenario>,
-    /// The families whose generated scenarios are explored.
-    pub(crate) generating: Vec<&'a Family>,
-    /// The families that get the single-replica check.
-    pub(crate) isolating: Vec<&'a Family>,
-    /// The families whose packages differ from the last commit.
+    /// The protocols whose generated scenarios are explored.
+    pub(crate) generating: Vec<&'a AnyProtocol>,
+    /// The protocols that get the single-replica check.
+    pub(crate) isolating: Vec<&'a AnyProtocol>,
+    /// The protocols whose packages differ from the last commit.
     edited: Vec<&'static str>,
     /// Those among them whose refinement mapping differs.
     remapped: Vec<&'static str>,
@@ -67,12 +67,12 @@ pub(crate) struct Plan<'a> {
 
 impl<'a> Plan<'a> {
     pub(crate) fn new(
-        (families, owner): (&'a [Family], Owner),
+        (protocols, owner): (&'a [AnyProtocol], Owner),
         sources: Option<&'a Sources>,
         options: Options<'a>,
     ) -> Result<Self, Failure> {
         let mut plan = Self {
-            families,
+            protocols,
             owner,
             sources,
             options,
@@ -90,7 +90,7 @@ impl<'a> Plan<'a> {
             plan.options.filter.and_then(|it| it.strip_suffix(SINGLE_REPLICA)),
         ) {
             (Some(names @ [_, ..]), _) => plan.select_named(names)?,
-            (_, Some(family)) => plan.select_single_replica(family)?,
+            (_, Some(protocol)) => plan.select_single_replica(protocol)?,
             (_, None) if plan.seed().is_some() => {}
             (_, None) => plan.select_by_filter()?,
         }
@@ -100,22 +100,22 @@ impl<'a> Plan<'a> {
     }
 
     /// The one random run that the filter names, such as `single-leader:seed=17`.
-    pub(super) fn seed(&self) -> Option<(&'a Family, RandomRuns, u64)> {
-        RandomRuns::named(self.families, self.options.filter?)
+    pub(super) fn seed(&self) -> Option<(&'a AnyProtocol, RandomRuns, u64)> {
+        RandomRuns::named(self.protocols, self.options.filter?)
     }
 
     fn select_named(&mut self, names: &[String]) -> Result<(), Failure> {
         self.scenarios =
-            names.iter().map(|it| find(self.families, it)).collect::<Result<_, _>>()?;
-        self.scenarios.sort_by_key(|entry| (entry.family, entry.section, entry.name));
+            names.iter().map(|it| find(self.protocols, it)).collect::<Result<_, _>>()?;
+        self.scenarios.sort_by_key(|entry| (entry.protocol, entry.section, entry.name));
         self.scenarios.dedup_by_key(|entry| entry.name);
         Ok(())
     }
 
     fn select_single_replica(&mut self, name: &str) -> Result<(), Failure> {
         self.isolating = match name {
-            "" => self.families.iter().collect(),
-            name => vec![family(self.families, name)?],
+            "" => self.protocols.iter().collect(),
+            name => vec![find_protocol(self.protocols, name)?],
         };
         if self
             .isolating
@@ -131,10 +131,10 @@ impl<'a> Plan<'a> {
     }
 
     fn select_by_filter(&mut self) -> Result<(), Failure> {
-        let (Options { filter, tiers, partition, .. }, all) = (&self.options, self.families);
+        let (Options { filter, tiers, partition, .. }, all) = (&self.options, self.protocols);
         let named = |everything| match filter.filter(|it| *it != everything) {
             None => all.iter().collect(),
-            Some(name) => Vec::from_iter(family(all, name).ok()),
+            Some(name) => Vec::from_iter(find_protocol(all, name).ok()),
         };
         (self.isolating, self.generating) = (named(""), named(GENERATED));
         self.generating.retain(|it| it.generated().is_some());
@@ -157,82 +157,86 @@ impl<'a> Plan<'a> {
             && let Ok(changed) = Changed::below(&sources.root)
             && changed.files().next().is_some()
         {
-            covered
-                .retain(|family| sources.package_of(family).is_some_and(|it| changed.touches(it)));
+            covered.retain(|protocol| {
+                sources.package_of(protocol).is_some_and(|it| changed.touches(it))
+            });
             self.edited = covered.iter().map(|it| it.name).collect();
-            covered.retain(|family| {
-                sources.package_of(family).is_some_and(|it| changed.touches(&it.join("src/proof")))
+            covered.retain(|protocol| {
+                sources
+                    .package_of(protocol)
+                    .is_some_and(|it| changed.touches(&it.join("src/proof")))
             });
             self.remapped = covered.iter().map(|it| it.name).collect();
             self.reaching = reaching(&sources.root, &changed);
         }
     }
 
-    /// The families that the run covers, at least in part.
-    pub(super) fn covered(&self) -> Vec<&'a Family> {
-        let has_scenario = |name| self.scenarios.iter().any(|it| it.family == name);
-        self.families
+    /// The protocols that the run covers, at least in part.
+    pub(super) fn covered(&self) -> Vec<&'a AnyProtocol> {
+        let has_scenario = |name| self.scenarios.iter().any(|it| it.protocol == name);
+        self.protocols
             .iter()
             .filter(|it| has_scenario(it.name) || self.has_stages_of(it.name))
             .collect()
     }
 
-    /// The families that the run covers in every stage.
-    pub(super) fn whole(&self) -> Vec<&'a Family> {
+    /// The protocols that the run covers in every stage.
+    pub(super) fn whole(&self) -> Vec<&'a AnyProtocol> {
         let Options { filter, tiers, .. } = self.options;
-        let has_table =
-            |it: &Family| filter.is_none() && tiers.include(Tier::Quick) && !it.designs.is_empty();
-        let is_whole = |it: &&Family| {
+        let has_table = |it: &AnyProtocol| {
+            filter.is_none() && tiers.include(Tier::Quick) && !it.designs.is_empty()
+        };
+        let is_whole = |it: &&AnyProtocol| {
             self.owner == Owner::User && (!self.scenarios.is_empty() || has_table(it))
                 || self.generating.iter().any(|generating| generating.name == it.name)
         };
         self.isolating.iter().copied().filter(is_whole).collect()
     }
 
-    /// The built-in families whose rows of the table the run covers in `tier`, or `only` one.
-    pub(super) fn tabled(&self, tier: Tier, only: Option<&str>) -> Vec<&'a Family> {
+    /// The built-in protocols whose rows of the table the run covers in `tier`, or `only` one.
+    pub(super) fn tabled(&self, tier: Tier, only: Option<&str>) -> Vec<&'a AnyProtocol> {
         let is_covered = self.owner == Owner::Holdfast && self.options.tiers.include(tier);
-        let mut families = self.whole();
-        families.retain(|it| is_covered && only.is_none_or(|only| only == it.name));
-        families
+        let mut protocols = self.whole();
+        protocols.retain(|it| is_covered && only.is_none_or(|only| only == it.name));
+        protocols
     }
 
-    /// The families that have to deliver all they send. A part of a stage is not expected to.
-    pub(super) fn delivering(&self) -> &[&'a Family] {
+    /// The protocols that have to deliver all they send. A part of a stage is not expected to.
+    pub(super) fn delivering(&self) -> &[&'a AnyProtocol] {
         let is_whole = self.options.partition.is_none() && self.options.tiers.include(Tier::Quick);
         if is_whole { &self.isolating } else { &[] }
     }
 
-    fn has_stages_of(&self, family: &str) -> bool {
-        self.generating.iter().chain(&self.isolating).any(|it| it.name == family)
+    fn has_stages_of(&self, protocol: &str) -> bool {
+        self.generating.iter().chain(&self.isolating).any(|it| it.name == protocol)
     }
 
     /// `--accept` and `--since` check every proof, and a user's scenarios need not cite theirs.
-    pub(super) fn needs_all_theorems(&self, family: &str) -> bool {
+    pub(super) fn needs_all_theorems(&self, protocol: &str) -> bool {
         let Options { accept, since, .. } = self.options;
         accept.is_some()
             || since.is_some()
             || self.owner == Owner::User
-            || self.has_stages_of(family)
+            || self.has_stages_of(protocol)
     }
 
-    pub(super) fn is_edited(&self, family: &str) -> bool {
-        self.edited.contains(&family)
+    pub(super) fn is_edited(&self, protocol: &str) -> bool {
+        self.edited.contains(&protocol)
     }
 
-    pub(super) fn is_remapped(&self, family: &str) -> bool {
-        self.remapped.contains(&family)
+    pub(super) fn is_remapped(&self, protocol: &str) -> bool {
+        self.remapped.contains(&protocol)
     }
 
-    pub(super) fn edited_first(&self, families: &[&'a Family]) -> Vec<&'a Family> {
-        let mut ordered = families.to_vec();
+    pub(super) fn edited_first(&self, protocols: &[&'a AnyProtocol]) -> Vec<&'a AnyProtocol> {
+        let mut ordered = protocols.to_vec();
         ordered.sort_by_key(|it| !self.is_edited(it.name));
         ordered
     }
 
-    /// The place of `family` in reports.
-    pub(super) fn position(&self, family: &str) -> Option<usize> {
-        self.families.iter().position(|it| it.name == family)
+    /// The place of `protocol` in reports.
+    pub(super) fn position(&self, protocol: &str) -> Option<usize> {
+        self.protocols.iter().position(|it| it.name == protocol)
     }
 
     pub(super) fn threads(&self) -> usize {

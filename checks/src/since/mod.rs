@@ -183,20 +183,20 @@ fn verdicts(both: &Both<'_>) -> Vec<[String; 4]> {
     rows
 }
 
-/// The sum of each family, and the three scenarios that have changed most.
+/// The sum of each protocol, and the three scenarios that have changed most.
 fn states(both: &Both<'_>) -> Vec<[String; 4]> {
     let count = |it: &Value| {
         (it["states"].as_u64().unwrap_or_default() as usize, !it["truncated"].is_null())
     };
-    let mut families: BTreeMap<&str, [(usize, bool); 2]> = BTreeMap::new();
+    let mut protocols: BTreeMap<&str, [(usize, bool); 2]> = BTreeMap::new();
     let mut each: Vec<_> =
         both.iter().map(|(name, before, now)| (*name, [count(before), count(now)])).collect();
     for ((_, _, now), (_, counts)) in both.iter().zip(&each) {
-        let sums = families.entry(now["family"].as_str().unwrap_or_default()).or_default();
+        let sums = protocols.entry(now["family"].as_str().unwrap_or_default()).or_default();
         sums.iter_mut().zip(counts).for_each(|(sum, it)| *sum = (sum.0 + it.0, sum.1 || it.1));
     }
     each.sort_by_key(|(_, [before, now])| std::cmp::Reverse(before.0.abs_diff(now.0)));
-    let rows = families
+    let rows = protocols
         .into_iter()
         .chain(each.into_iter().take(3))
         .filter(|(_, [before, now])| before != now);

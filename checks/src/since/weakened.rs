@@ -160,26 +160,26 @@ fn of_stages(before: &Value, now: &Value) -> Vec<String> {
     for (was, is) in
         list(&before["alone"]).iter().filter_map(|it| Some((it, counterpart("alone", it)?)))
     {
-        let (family, old, new) =
+        let (protocol, old, new) =
             (text(&was["family"]), number(&was["worlds"]), number(&is["worlds"]));
         items.extend((new < old).then(|| {
-            format!("The single-replica check of {family} has {new} cases instead of {old}.")
+            format!("The single-replica check of {protocol} has {new} cases instead of {old}.")
         }));
     }
     for (was, is) in
         list(&before["generated"]).iter().filter_map(|it| Some((it, counterpart("generated", it)?)))
     {
-        let (family, what) = (text(&was["family"]), text(&was["combinations"]));
+        let (protocol, what) = (text(&was["family"]), text(&was["combinations"]));
         let (old, new) = (number(&was["covered"]), number(&is["covered"]));
         items.extend((new < old).then(|| {
-            format!("The generated scenarios of {family} cover {new} {what} instead of {old}.")
+            format!("The generated scenarios of {protocol} cover {new} {what} instead of {old}.")
         }));
         for (property, old) in was["claims"].as_object().into_iter().flatten() {
             // Any change to the handlers moves these numbers a little, since planning runs the
             // handlers.
             let (old, new) = (number(old), number(&is["claims"][property]));
             if new * 20 < old * 19 {
-                items.push(format!("{property} is claimed in {new} generated scenarios of {family} instead of {old}."));
+                items.push(format!("{property} is claimed in {new} generated scenarios of {protocol} instead of {old}."));
             }
         }
     }

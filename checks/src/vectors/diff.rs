@@ -18,13 +18,13 @@ use crate::explore::silently;
 use crate::outcome::differences::Gravity;
 use crate::verdict::Status;
 
-/// The number of kinds of changed steps that a summary lists for one family.
+/// The number of kinds of changed steps that a summary lists for one protocol.
 const MOST_LISTED: usize = 10;
 
-/// The result of replaying the vectors of one family.
+/// The result of replaying the vectors of one protocol.
 #[derive(Clone, Debug)]
 pub(crate) struct BehaviourDiff {
-    pub(crate) family: &'static str,
+    pub(crate) protocol: &'static str,
     /// The numbers of recorded cases and steps.
     pub(crate) cases: usize,
     pub(crate) steps: usize,
@@ -124,7 +124,7 @@ impl Specified {
             steps.push(ChangedStep { sentence, location, cases: 0, is_panic: false });
         }
         Ok(BehaviourDiff {
-            family: self.family,
+            protocol: self.protocol,
             cases: cases.len(),
             steps: cases.iter().map(|case| case.steps.len()).sum(),
             changed: steps,

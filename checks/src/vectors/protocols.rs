@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 /// A protocol with a specification.
 #[derive(Clone, Copy, Debug)]
 pub struct Specified {
-    /// The name of its family.
-    pub family: &'static str,
+    /// The name of its protocol.
+    pub protocol: &'static str,
     /// Its folder below `models`.
     pub folder: &'static str,
     /// Builds the description with which the protocol's vectors are recorded and replayed.
@@ -33,7 +33,7 @@ impl Specified {
 pub const SPECIFIED: &[Specified] = &[
     #[cfg(feature = "single-leader")]
     Specified {
-        family: "single-leader",
+        protocol: "single-leader",
         folder: "single-leader",
         specification: || {
             let sections = &[
@@ -54,7 +54,7 @@ pub const SPECIFIED: &[Specified] = &[
     },
     #[cfg(feature = "convergent")]
     Specified {
-        family: "multi-leader",
+        protocol: "multi-leader",
         folder: "multi-leader/convergent",
         specification: || {
             let sections = &[FIRST_PAGE_WITH_BATCHES, DATA_TYPES, LOST_DISKS];
@@ -66,7 +66,7 @@ pub const SPECIFIED: &[Specified] = &[
     },
     #[cfg(feature = "home-region")]
     Specified {
-        family: "multi-leader-home-region",
+        protocol: "multi-leader-home-region",
         folder: "multi-leader/home-region",
         specification: || {
             let sections = &[FIRST_PAGE_WITH_BATCHES, LOST_DISKS, LOST_REGIONS];
@@ -78,7 +78,7 @@ pub const SPECIFIED: &[Specified] = &[
     },
     #[cfg(feature = "locking")]
     Specified {
-        family: "multi-leader-locking",
+        protocol: "multi-leader-locking",
         folder: "multi-leader/locking",
         specification: || {
             let sections = &[FIRST_PAGE, LOST_DISKS];
@@ -90,7 +90,7 @@ pub const SPECIFIED: &[Specified] = &[
     },
     #[cfg(feature = "certification")]
     Specified {
-        family: "multi-leader-certification",
+        protocol: "multi-leader-certification",
         folder: "multi-leader/certification",
         specification: || {
             // The later sections are those of the log, on the single leader's page.
@@ -105,7 +105,7 @@ pub const SPECIFIED: &[Specified] = &[
     },
     #[cfg(feature = "leaderless")]
     Specified {
-        family: "leaderless",
+        protocol: "leaderless",
         folder: "leaderless",
         specification: || {
             let sections = &[FIRST_PAGE_WITH_QUORUMS, FEWER_HOMES, LOST_DISKS_IN_BATCHES];

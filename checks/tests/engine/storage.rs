@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_check::catalog::{AnyScenario, entries, families, find};
+use holdfast_check::catalog::{AnyScenario, entries, find, protocols};
 use holdfast_check::explore::{
     Cause, End, Exploration, SearchOptions, Sought, Storage, Supervisor,
 };
@@ -70,18 +70,18 @@ fn searches_on_disk_have_the_same_results() {
 
 #[test]
 fn liveness_of_states_on_disk_is_reported_as_undecided() {
-    let families = families();
+    let protocols = protocols();
     let is_about_the_end =
         |entry: &&AnyScenario| entry.claims.iter().any(|(what, _)| what.kind == Kind::Liveness);
-    let entry = entries(&families).find(is_about_the_end).expect("some claim is about the end");
+    let entry = entries(&protocols).find(is_about_the_end).expect("some claim is about the end");
     let found = explored(entry, 1, Storage { room: Some(1), ..Storage::PLAIN });
     assert!(matches!(found.end, End::Truncated(Cause::OnDisk)), "{:?}", found.end);
 }
 
 #[test]
 fn a_failing_disk_truncates_the_search_and_is_reported() {
-    let families = families();
-    let entry = find(&families, "asynchronous-failover").expect("the table has it");
+    let protocols = protocols();
+    let entry = find(&protocols, "asynchronous-failover").expect("the table has it");
     let nowhere = std::env::temp_dir().join("holdfast-does-not-exist-folder");
     let storage = Storage { room: Some(1), folder: Some(nowhere.clone()), ..Storage::PLAIN };
     let found = explored(entry, 1, storage);

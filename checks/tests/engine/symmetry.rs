@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use holdfast_check::catalog::{AnyScenario, Family, entries, families};
+use holdfast_check::catalog::{AnyProtocol, AnyScenario, entries, protocols};
 use holdfast_check::explore::{
     Cause, End, Exploration, Reductions, SearchOptions, Sought, silently,
 };
@@ -33,14 +33,14 @@ fn lengths(exploration: &Exploration) -> Vec<Option<usize>> {
 }
 
 /// The scenarios of one tier that declare a symmetry.
-fn declaring(tier: Tier, families: &[Family]) -> Vec<&AnyScenario> {
+fn declaring(tier: Tier, protocols: &[AnyProtocol]) -> Vec<&AnyScenario> {
     let declares = |entry: &&AnyScenario| {
         let is_liveness = |(what, _): &(Statement, _)| what.kind == Kind::Liveness;
         entry.tier == tier
             && entry.environment.symmetry != Symmetry::NONE
             && !entry.claims.iter().any(is_liveness)
     };
-    entries(families).filter(declares).collect()
+    entries(protocols).filter(declares).collect()
 }
 
 /// Checks that both searches have the same results, and prints how many states were saved.
@@ -76,8 +76,8 @@ fn compare(entry: &AnyScenario, reduced: &Exploration) {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
-    let families = families();
-    let declaring = declaring(Tier::Quick, &families);
+    let protocols = protocols();
+    let declaring = declaring(Tier::Quick, &protocols);
     let is_declared =
         |(entry, _): &(&AnyScenario, _)| declaring.iter().any(|other| other.name == entry.name);
     let small = of_size(0..LARGE).filter(is_declared);
@@ -88,8 +88,8 @@ fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
 /// Thorough scenarios are explored only once a week.
 #[test]
 fn the_symmetries_of_thorough_scenarios_are_accepted() {
-    let families = families();
-    for entry in declaring(Tier::Thorough, &families) {
+    let protocols = protocols();
+    for entry in declaring(Tier::Thorough, &protocols) {
         let end = supervised(|handle| {
             handle.stop(Cause::Interrupted);
             entry.cluster.explore(&Sought::Everything, SearchOptions::default(), handle).end
@@ -101,9 +101,9 @@ fn the_symmetries_of_thorough_scenarios_are_accepted() {
 #[test]
 #[ignore = "minutes: `.ci/weekly oracles`"]
 fn looking_at_one_of_each_orbit_changes_nothing_where_there_are_many() {
-    let families = families();
+    let protocols = protocols();
     for tier in [Tier::Quick, Tier::Thorough] {
-        for entry in declaring(tier, &families) {
+        for entry in declaring(tier, &protocols) {
             let reduced = counting(&entry.cluster, 1);
             if reduced.states < TOO_MANY {
                 compare(entry, &reduced);

@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use super::random::{clusters, of_states_only};
 use crate::support::sample::part;
 use crate::support::supervised::erased;
-use holdfast_check::catalog::{AnyScenario, entries, families, find};
+use holdfast_check::catalog::{AnyScenario, entries, find, protocols};
 use holdfast_check::explore::{
     AnyCluster, End, Exploration, Reductions, SearchOptions, Sought, Supervisor,
 };
@@ -75,9 +75,9 @@ const SCENARIOS: [&str; 4] = [
 
 #[test]
 fn shared_searches_of_scenarios_have_the_same_results() {
-    let families = families();
+    let protocols = protocols();
     for name in SCENARIOS {
-        let entry = find(&families, name).expect("the table has it");
+        let entry = find(&protocols, name).expect("the table has it");
         let expected = alone(&entry.cluster, TIME).expect("it is small");
         for peers in [2, 3] {
             let entries = assert_same(name, &entry.cluster, peers, &expected);
@@ -88,10 +88,10 @@ fn shared_searches_of_scenarios_have_the_same_results() {
 
 #[test]
 fn shared_searches_refuse_liveness_properties() {
-    let families = families();
+    let protocols = protocols();
     let is_liveness =
         |entry: &&AnyScenario| entry.claims.iter().any(|(what, _)| what.kind == Kind::Liveness);
-    let entry = entries(&families).find(is_liveness).expect("the table has some");
+    let entry = entries(&protocols).find(is_liveness).expect("the table has some");
     let supervisor = Supervisor::new(MEMORY);
     let handle = supervisor.watch(TIME);
     let refused = entry.cluster.explore_together(&Team::Threads(2), &handle);

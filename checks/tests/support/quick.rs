@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use holdfast_check::catalog::{AnyScenario, Family, entries, families};
+use holdfast_check::catalog::{AnyProtocol, AnyScenario, entries, protocols};
 use holdfast_check::command::Limits;
 use holdfast_check::explore::Exploration;
 use holdfast_check::report::Outcome;
@@ -14,10 +14,10 @@ use super::sample::is_taken;
 /// The part of the scenarios that a usual run explores.
 pub(crate) const ONE_IN: usize = 7;
 
-pub(crate) static FAMILIES: LazyLock<Vec<Family>> = LazyLock::new(families);
+pub(crate) static PROTOCOLS: LazyLock<Vec<AnyProtocol>> = LazyLock::new(protocols);
 
 pub(crate) static OUTCOMES: LazyLock<Vec<Outcome<'static>>> = LazyLock::new(|| {
-    let quick = entries(&FAMILIES).filter(|entry| entry.tier == Tier::Quick);
+    let quick = entries(&PROTOCOLS).filter(|entry| entry.tier == Tier::Quick);
     let taken = quick.enumerate().filter(|(index, _)| is_taken(*index, ONE_IN));
     explore(taken.map(|(_, entry)| entry).collect(), &Limits::default(), false)
 });

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_check::catalog::{families, find};
+use holdfast_check::catalog::{find, protocols};
 use holdfast_check::explore::{
     AnyCluster, End, Engine, Exploration, Reductions, SearchOptions, Sought,
 };
@@ -72,8 +72,8 @@ pub(crate) fn assert_as_claimed<P: Narrate>(scenario: &Scenario<P>) {
 /// Asserts that the engine finds the states and traces of Stateright's own checker in the scenario
 /// `name`, with one thread and with two.
 pub(crate) fn assert_agrees_with_stateright(name: &str) {
-    let families = families();
-    let scenario = find(&families, name).expect("it is a world");
+    let protocols = protocols();
+    let scenario = find(&protocols, name).expect("it is a world");
     let reference = searched(&scenario.cluster, SearchOptions::by(Engine::Stateright));
     assert!(reference.states > 10, "{name}: {}", reference.states);
     for threads in [1, 2] {

@@ -8,7 +8,7 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::{Command, CommandFactory, FromArgMatches};
-use holdfast_check::catalog::{families, family};
+use holdfast_check::catalog::{find_protocol, protocols};
 use holdfast_check::error::WRONG_USAGE;
 use holdfast_check::{command, run_in};
 use holdfast_node::cli::{kv, node};
@@ -69,7 +69,11 @@ fn is_refused_here(words: &[OsString]) -> bool {
     let gives_verdicts = match arguments.first().map(|word| &**word) {
         Some("run" | "prove" | "simulate") => true,
         Some("explain" | "explore") => false,
-        Some("ask") if arguments.get(1).is_some_and(|it| family(&families(), it).is_ok()) => false,
+        Some("ask")
+            if arguments.get(1).is_some_and(|it| find_protocol(&protocols(), it).is_ok()) =>
+        {
+            false
+        }
         Some(name) if command::CommandLine::command().find_subcommand(name).is_some() => {
             return false;
         }

@@ -10,24 +10,24 @@ use holdfast_models::multi_leader::locking::{LockLife, Locking};
 use holdfast_models::settings::Configured;
 use holdfast_models::single_leader::{Election, Persistence, SingleLeader};
 
-use super::Family;
+use super::ProtocolSettings;
 
 /// The name of a policy in cluster files, and its value.
 type Line = (&'static str, String);
 
 /// The canonical text of a protocol's policies, with one policy per line.
-pub(super) fn canonical(family: &Family) -> String {
-    let protocol = family.name();
-    let lines = match family {
-        Family::SingleLeader(policy) => single_leader(policy),
-        Family::Leaderless(policy) => lines(policy, OF_REGISTERS, &[]),
-        Family::Convergent(policy) => lines(policy, OF_CELLS, &[]),
-        Family::Certification(policy) => {
+pub(super) fn canonical(configured: &ProtocolSettings) -> String {
+    let protocol = configured.name();
+    let lines = match configured {
+        ProtocolSettings::SingleLeader(policy) => single_leader(policy),
+        ProtocolSettings::Leaderless(policy) => lines(policy, OF_REGISTERS, &[]),
+        ProtocolSettings::Convergent(policy) => lines(policy, OF_CELLS, &[]),
+        ProtocolSettings::Certification(policy) => {
             let own = lines(policy, &["certificate", "snapshot"], &["replicas"]);
             single_leader(&policy.log).into_iter().chain(own).collect()
         }
-        Family::HomeRegion(policy) => lines(policy, OF_HOMES, &[]),
-        Family::Locking(policy) => locking(policy),
+        ProtocolSettings::HomeRegion(policy) => lines(policy, OF_HOMES, &[]),
+        ProtocolSettings::Locking(policy) => locking(policy),
     };
     let lines = lines.iter().map(|(name, value)| format!("{name} = {value}\n"));
     format!("protocol = {protocol}\n{}", lines.collect::<String>())

@@ -11,7 +11,7 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use toml::{Spanned, Value};
 
 use super::members::HostNames;
-use super::{Cluster, Family, canonical};
+use super::{Cluster, ProtocolSettings, canonical};
 
 /// A protocol with its policies, as a cluster file names them.
 pub trait Chosen {
@@ -48,7 +48,7 @@ pub trait Chosen {
     }
 }
 
-impl Chosen for Family {
+impl Chosen for ProtocolSettings {
     fn name(&self) -> &'static str {
         self.name()
     }

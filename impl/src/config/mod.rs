@@ -68,11 +68,11 @@ use crate::digest::digest;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Clone, Debug)]
-pub struct Cluster<F = Family> {
+pub struct Cluster<F = ProtocolSettings> {
     /// The cluster's name, from which its [id](Self::id) is derived.
     pub name: String,
     /// The replication protocol with its policies.
-    pub family: F,
+    pub protocol: F,
     /// The replicas' addresses, indexed by replica id. With appointed leaders, the last member is
     /// the controller.
     pub members: Vec<Member>,
@@ -92,7 +92,7 @@ pub struct Cluster<F = Family> {
 
 /// A protocol that nodes can run, with its policies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Family {
+pub enum ProtocolSettings {
     /// Single-leader replication of a log.
     SingleLeader(SingleLeader),
     /// Leaderless replication: any replica coordinates reads and writes of quorums.
@@ -107,7 +107,7 @@ pub enum Family {
     Locking(Locking),
 }
 
-impl Family {
+impl ProtocolSettings {
     /// The names of all protocols in cluster files.
     pub const NAMES: &'static [&'static str] = &[
         SingleLeader::PROTOCOL,
@@ -132,16 +132,16 @@ impl Family {
     }
 }
 
-/// Evaluates an expression with the protocol of a family.
+/// Evaluates an expression with the state machine that has these settings.
 macro_rules! with_protocol {
-    ($family:expr, $protocol:ident => $done:expr) => {
-        match $family {
-            $crate::config::Family::SingleLeader($protocol) => $done,
-            $crate::config::Family::Leaderless($protocol) => $done,
-            $crate::config::Family::Convergent($protocol) => $done,
-            $crate::config::Family::Certification($protocol) => $done,
-            $crate::config::Family::HomeRegion($protocol) => $done,
-            $crate::config::Family::Locking($protocol) => $done,
+    ($settings:expr, $protocol:ident => $done:expr) => {
+        match $settings {
+            $crate::config::ProtocolSettings::SingleLeader($protocol) => $done,
+            $crate::config::ProtocolSettings::Leaderless($protocol) => $done,
+            $crate::config::ProtocolSettings::Convergent($protocol) => $done,
+            $crate::config::ProtocolSettings::Certification($protocol) => $done,
+            $crate::config::ProtocolSettings::HomeRegion($protocol) => $done,
+            $crate::config::ProtocolSettings::Locking($protocol) => $done,
         }
     };
 }
@@ -235,12 +235,12 @@ impl Cluster {
 }
 
 impl<F> Cluster<F> {
-    /// The configuration in `file`. Its family depends on the number of replicas.
+    /// The configuration in `file`. Its settings depend on the number of replicas.
     fn of<P>(
         source: &Source<'_>,
         names: HostNames,
         file: &ClusterFile<P>,
-        family: impl FnOnce(u8) -> Result<F, ConfigError>,
+        protocol: impl FnOnce(u8) -> Result<F, ConfigError>,
     ) -> Result<Self, ConfigError> {
         let name = members::name(source, &file.name)?;
         let nodes = file.nodes(source)?;
@@ -248,7 +248,7 @@ impl<F> Cluster<F> {
         let folder = source.path.parent().unwrap_or(Path::new(""));
         Ok(Self {
             name,
-            family: family(nodes)?,
+            protocol: protocol(nodes)?,
             names: members::names(&file.replicas, &members),
             members,
             key_file: folder.join(&file.key),
@@ -280,7 +280,7 @@ impl<F> Cluster<F> {
     where
         F: Chosen,
     {
-        digest(b"holdfast configuration", self.family.canonical().as_bytes())
+        digest(b"holdfast configuration", self.protocol.canonical().as_bytes())
     }
 
     /// The longest value that clients may write. A batch of updates has to fit into one message,
@@ -290,7 +290,7 @@ impl<F> Cluster<F> {
     where
         F: Chosen,
     {
-        let Some(batch) = self.family.batch() else { return MAX_VALUE };
+        let Some(batch) = self.protocol.batch() else { return MAX_VALUE };
         let each = self.limits.message / usize::from(batch.max(1));
         (each.saturating_sub(MAX_KEY) / 2).clamp(LEAST_VALUE, MAX_VALUE)
     }

@@ -8,20 +8,20 @@ use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 use holdfast_models::settings::{Deployed, Deployment, GivenUp};
 
 use super::members::HostNames;
-use super::{Chosen, Cluster, Family, file, with_protocol};
+use super::{Chosen, Cluster, ProtocolSettings, file, with_protocol};
 use crate::bounds::{LEAST_VALUE, MAX_KEY};
 
 /// Parses a cluster file. Its protocol decides which policies there are.
 pub(super) fn configuration(source: &Source<'_>, names: HostNames) -> Result<Cluster, ConfigError> {
     let protocol = source.protocol()?;
-    let read = of(source, names, protocol.get_ref(), Family::SingleLeader)
-        .or_else(|| of(source, names, protocol.get_ref(), Family::Leaderless))
-        .or_else(|| of(source, names, protocol.get_ref(), Family::Convergent))
-        .or_else(|| of(source, names, protocol.get_ref(), Family::Certification))
-        .or_else(|| of(source, names, protocol.get_ref(), Family::HomeRegion))
-        .or_else(|| of(source, names, protocol.get_ref(), Family::Locking));
+    let read = of(source, names, protocol.get_ref(), ProtocolSettings::SingleLeader)
+        .or_else(|| of(source, names, protocol.get_ref(), ProtocolSettings::Leaderless))
+        .or_else(|| of(source, names, protocol.get_ref(), ProtocolSettings::Convergent))
+        .or_else(|| of(source, names, protocol.get_ref(), ProtocolSettings::Certification))
+        .or_else(|| of(source, names, protocol.get_ref(), ProtocolSettings::HomeRegion))
+        .or_else(|| of(source, names, protocol.get_ref(), ProtocolSettings::Locking));
     read.unwrap_or_else(|| {
-        let (other, known) = (protocol.get_ref(), Family::NAMES.join(", "));
+        let (other, known) = (protocol.get_ref(), ProtocolSettings::NAMES.join(", "));
         let problem = format!("there is no protocol \"{other}\"; there are {known}");
         Err(source.wrong(protocol.span(), "protocol", problem))
     })
@@ -32,7 +32,7 @@ fn of<P: Deployed>(
     source: &Source<'_>,
     names: HostNames,
     protocol: &str,
-    family: fn(P) -> Family,
+    configured: fn(P) -> ProtocolSettings,
 ) -> Option<Result<Cluster, ConfigError>> {
     (protocol == P::PROTOCOL).then(|| {
         let file = ClusterFile::read(source)?;
@@ -40,10 +40,10 @@ fn of<P: Deployed>(
         let known = Policy::all(deployment.settings());
         Cluster::of(source, names, &file, |_| {
             let read = |nodes, chosen: &[(&str, &str)]| deployment.read(nodes, chosen);
-            let family = file.configured(source, &known, read).map(family)?;
-            match too_long(&family, file::limits(&file.limits, source)?.message) {
+            let configured = file.configured(source, &known, read).map(configured)?;
+            match too_long(&configured, file::limits(&file.limits, source)?.message) {
                 Some(problem) => Err(file.wrong_policy(source, &known, "batch", problem)),
-                None => Ok(family),
+                None => Ok(configured),
             }
         })
     })
@@ -51,9 +51,10 @@ fn of<P: Deployed>(
 
 /// Returns an error text if a batch of updates could exceed `message` bytes, and so could never be
 /// sent.
-fn too_long(family: &Family, message: usize) -> Option<String> {
+fn too_long(protocol: &ProtocolSettings, message: usize) -> Option<String> {
     // Anti-entropy has keys in its batches, not updates.
-    let batch = family.batch().filter(|_| !matches!(family, Family::Leaderless(_)))?;
+    let batch =
+        protocol.batch().filter(|_| !matches!(protocol, ProtocolSettings::Leaderless(_)))?;
     // Some updates carry their causal context, which may double their length.
     let longest = usize::from(batch) * (MAX_KEY + 2 * LEAST_VALUE);
     (longest > message).then(|| {
@@ -64,16 +65,17 @@ fn too_long(family: &Family, message: usize) -> Option<String> {
 }
 
 /// The table `[policies]` of a file that names every policy.
-pub(super) fn written(family: &Family) -> String {
-    let (own, log) = with_protocol!(family, policy => (lines(policy, false), lines(policy, true)));
+pub(super) fn written(protocol: &ProtocolSettings) -> String {
+    let (own, log) =
+        with_protocol!(protocol, policy => (lines(policy, false), lines(policy, true)));
     let log = if log.is_empty() { log } else { format!("\n[policies.log]\n{log}") };
     format!("[policies]\n{own}{log}")
 }
 
 /// One warning for each guarantee that the default policies provide and these policies give up, and
 /// one if they are not a checked design.
-pub(crate) fn warnings(family: &Family) -> Vec<String> {
-    with_protocol!(family, policy => warnings_of(policy))
+pub(crate) fn warnings(protocol: &ProtocolSettings) -> Vec<String> {
+    with_protocol!(protocol, policy => warnings_of(policy))
 }
 
 fn warnings_of<P: Deployed>(policy: &P) -> Vec<String> {

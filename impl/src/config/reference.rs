@@ -90,7 +90,7 @@ impl Cluster {
     /// Formats this configuration as a cluster file, with defaults filled in.
     #[must_use]
     pub fn written(&self) -> String {
-        self.written_with(&policies::written(&self.family))
+        self.written_with(&policies::written(&self.protocol))
     }
 }
 
@@ -107,7 +107,7 @@ impl<F: Chosen> Cluster<F> {
             text,
             "name = \"{}\"\nprotocol = \"{}\"\nkey = {}\n\n{policies}",
             self.name,
-            self.family.name(),
+            self.protocol.name(),
             path(&self.key_file)
         );
         section(&mut text, "timers", TIMERS, &self.timers);
@@ -160,7 +160,7 @@ fn addresses(members: &[Member]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::Family;
+    use crate::config::ProtocolSettings;
 
     fn cluster(protocol: &str, more: &str) -> Cluster {
         let replica = |id: u16| {
@@ -182,13 +182,13 @@ mod tests {
     fn a_written_file_means_the_same() {
         let more = "[timers]\nsuspect = \"700ms\"\n[limits]\nstore = 100_000\n\
                     [clients]\nusers = \"users.toml\"\n[tls]\ncertificate = \"a\"\nkey = \"b\"";
-        for protocol in Family::NAMES {
+        for protocol in ProtocolSettings::NAMES {
             let cluster = cluster(protocol, more);
             let written = cluster.written();
             let again = Cluster::parse(Path::new("/elsewhere/shop.toml"), &written);
             let again = again.unwrap_or_else(|error| panic!("{error}\n{written}"));
             assert_eq!(again.written(), written);
-            assert_eq!(again.family, cluster.family, "{written}");
+            assert_eq!(again.protocol, cluster.protocol, "{written}");
             assert_eq!((again.timers, again.limits), (cluster.timers, cluster.limits));
             let deadline = Some(cluster.deadline());
             assert_eq!(again.clients, Clients { deadline, ..cluster.clients });

@@ -35,7 +35,9 @@ peers = "127.0.0.1:7002"
 #[test]
 fn a_leaderless_file_is_parsed_completely() {
     let cluster = parse(QUORUMS).expect("it is right");
-    let Family::Leaderless(policy) = cluster.family else { panic!("{:?}", cluster.family) };
+    let ProtocolSettings::Leaderless(policy) = cluster.protocol else {
+        panic!("{:?}", cluster.protocol)
+    };
     assert_eq!((policy.copies, policy.write_quorum, policy.read_quorum), (3, 2, 2));
     assert_eq!(policy.versions, Versions::HybridClock);
     assert_eq!(policy.anti_entropy, AntiEntropy::Ranges);
@@ -104,7 +106,9 @@ fn refusal(from: &str, to: &str) -> String {
 #[test]
 fn a_single_leader_file_is_parsed_completely() {
     let cluster = parse(USUAL).expect("it is right");
-    let Family::SingleLeader(policy) = cluster.family else { panic!("{:?}", cluster.family) };
+    let ProtocolSettings::SingleLeader(policy) = cluster.protocol else {
+        panic!("{:?}", cluster.protocol)
+    };
     assert_eq!(policy.ack, AckRule::Followers(1));
     assert_eq!(policy.read, ReadRule::Lease { duration: 100, promise: 200 });
     assert_eq!(policy.election, Election::Majority);
@@ -180,8 +184,8 @@ fn errors_are_reported_with_file_line_and_field() {
 #[test]
 fn with_appointed_leaders_the_last_replica_is_the_controller() {
     let text = USUAL.replace("\"k=1\"", "\"in-sync=1\"\nelection = \"appointed\"");
-    let family = parse(&text).expect("it is right").family;
-    let Family::SingleLeader(policy) = family else { panic!("{family:?}") };
+    let protocol = parse(&text).expect("it is right").protocol;
+    let ProtocolSettings::SingleLeader(policy) = protocol else { panic!("{protocol:?}") };
     assert_eq!(policy.replicas, 1);
     assert_eq!(policy.controller(), Some(ReplicaId(1)));
 }

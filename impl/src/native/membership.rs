@@ -15,7 +15,7 @@ use holdfast_models::vocabulary::{
 
 use super::Client;
 use super::turn::Turn;
-use crate::config::{Chosen, Cluster, Family};
+use crate::config::{Chosen, Cluster, ProtocolSettings};
 
 /// The time limit for one replica's answer.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -82,12 +82,14 @@ impl Procedure {
     /// With the reason in words.
     pub fn check(self, cluster: &Cluster) -> Result<(), String> {
         let Self::Replace { lost, new } = self else { return Ok(()) };
-        let first_members = cluster.family.first_members(cluster.members.len() as u8);
+        let first_members = cluster.protocol.first_members(cluster.members.len() as u8);
         let reason = if cluster.member(lost).is_none() {
             "the cluster file does not list it"
-        } else if has_fixed_leader(&cluster.family) && lost == FIRST_LEADER {
+        } else if has_fixed_leader(&cluster.protocol) && lost == FIRST_LEADER {
             "it is the leader, and with `election = \"never\"` no other replica can take over"
-        } else if matches!(cluster.family, Family::SingleLeader(_)) && first_members.contains(new) {
+        } else if matches!(cluster.protocol, ProtocolSettings::SingleLeader(_))
+            && first_members.contains(new)
+        {
             &format!(
                 "{new} is not new: by the cluster file, it is one of the first `members`. To add or remove a single member, use `kv join` or \
                  `kv leave`"
@@ -160,15 +162,16 @@ impl Procedure {
     }
 }
 
-fn has_fixed_leader(family: &Family) -> bool {
-    match family {
-        Family::SingleLeader(log) | Family::Certification(Certification { log, .. }) => {
+fn has_fixed_leader(protocol: &ProtocolSettings) -> bool {
+    match protocol {
+        ProtocolSettings::SingleLeader(log)
+        | ProtocolSettings::Certification(Certification { log, .. }) => {
             log.election == Election::Never
         }
-        Family::Leaderless(_)
-        | Family::Convergent(_)
-        | Family::HomeRegion(_)
-        | Family::Locking(_) => false,
+        ProtocolSettings::Leaderless(_)
+        | ProtocolSettings::Convergent(_)
+        | ProtocolSettings::HomeRegion(_)
+        | ProtocolSettings::Locking(_) => false,
     }
 }
 

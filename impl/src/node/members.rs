@@ -18,7 +18,7 @@ use crate::disk::{Directory, DiskError, LABEL, first_members, heard, label_heard
 
 /// The initial members according to the cluster file.
 pub(super) fn first_of(cluster: &Cluster<impl Chosen>) -> ReplicaSet {
-    cluster.family.first_members(cluster.members.len() as u8)
+    cluster.protocol.first_members(cluster.members.len() as u8)
 }
 
 /// The configuration with the initial members that the data folder records, which override the
@@ -32,7 +32,7 @@ pub(super) fn as_begun<'a, F: Chosen + Clone>(
 ) -> Result<Cow<'a, Cluster<F>>, StartError> {
     let label = label(options);
     let foreign = |reason| disk(options)(DiskError::Foreign { file: LABEL.to_owned(), reason });
-    if lacks_data(&label) && !cluster.family.is_witness(options.me) {
+    if lacks_data(&label) && !cluster.protocol.is_witness(options.me) {
         return Err(foreign(format!(
             "{me} was a witness and has no data: keep it among the `witnesses` of the cluster file, or replace it by a new \
              replica with `kv replace`",
@@ -44,7 +44,7 @@ pub(super) fn as_begun<'a, F: Chosen + Clone>(
         return Ok(Cow::Borrowed(cluster));
     };
     let (first_ones, said) = (listed(first), listed(said));
-    let Some(family) = cluster.family.begun_with(first) else {
+    let Some(protocol) = cluster.protocol.begun_with(first) else {
         return Err(foreign(format!(
             "this cluster began with the replicas {first_ones}, and the cluster file says {said}. With different replicas, a \
              quorum could miss acknowledged data: restore the original list in the cluster file"
@@ -55,7 +55,7 @@ pub(super) fn as_begun<'a, F: Chosen + Clone>(
          says {said}. Add members = {first_ones} under [policies] of the file on every machine, and then add the new replicas \
          with `kv join`"
     );
-    Ok(Cow::Owned(Cluster { family, ..cluster.clone() }))
+    Ok(Cow::Owned(Cluster { protocol, ..cluster.clone() }))
 }
 
 /// Records on disk which peers have sent messages, so that a peer that later claims to be new is

@@ -102,7 +102,7 @@ impl Node {
         names: Option<Receiver<String>>,
     ) -> Result<Self, StartError> {
         let begun = members::as_begun(cluster, options)?;
-        with_protocol!(begun.family, protocol => Self::host(protocol, &begun, options, names))
+        with_protocol!(begun.protocol, protocol => Self::host(protocol, &begun, options, names))
     }
 
     /// Like [`Self::open`], for a user-defined protocol.
@@ -112,7 +112,7 @@ impl Node {
         names: Option<Receiver<String>>,
     ) -> Result<Self, StartError> {
         let begun = members::as_begun(cluster, options)?;
-        Self::host(begun.family.clone(), &begun, options, names)
+        Self::host(begun.protocol.clone(), &begun, options, names)
     }
 
     fn host<P: Hosted>(
@@ -154,8 +154,8 @@ impl Node {
         (own, keys, (welcome, certificates), names): Surroundings<'_>,
     ) -> Result<Self, StartError> {
         let me = options.me;
-        label(directory, cluster.family.name()).map_err(disk(options))?;
-        let is_witness = cluster.family.is_witness(me);
+        label(directory, cluster.protocol.name()).map_err(disk(options))?;
+        let is_witness = cluster.protocol.is_witness(me);
         label_members(directory, members::first_of(cluster), is_witness).map_err(disk(options))?;
         let identity = DiskIdentity { cluster: cluster.id(), replica: me.0 };
         let store = Store::open(directory.clone(), identity, cluster.limits.log, Writing::Aside)

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::ReplicaId;
-use holdfast_node::config::Family;
+use holdfast_node::config::ProtocolSettings;
 
 use crate::processes::cluster::Processes;
 use crate::support::used;
@@ -142,7 +142,7 @@ fn a_home_region_lists_what_it_has_written_on_an_undetected_old_copy() {
     let mut processes = Processes::of("multi-leader/home-region", "listed", 3, "");
     processes.is_traced = false;
     processes.start_all();
-    let Family::HomeRegion(policy) = processes.cluster.family else { unreachable!() };
+    let ProtocolSettings::HomeRegion(policy) = processes.cluster.protocol else { unreachable!() };
     let keys = (0..).map(|index| format!("key{index}"));
     let own = keys.filter(|key| policy.first_home(&key.as_str().into()) == ReplicaId(1));
     let [kept, written, deleted] = &own.take(3).collect::<Vec<_>>()[..] else { unreachable!() };

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_node::config::{Chosen, Family, Limits, Timers};
+use holdfast_node::config::{Chosen, Limits, ProtocolSettings, Timers};
 use holdfast_node::disk::{CrashDamage, Injected};
 use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
@@ -125,7 +125,7 @@ impl<P: Subject> Plan<P> {
             lost: any(random, &[0, 0, 20, 200]),
             slow_syncs: any(random, &[0, 30]),
             distances: distances(replicas, random),
-            limits: limits(policy.family(), random),
+            limits: limits(policy.protocol(), random),
             clients: Vec::new(),
             sessions: (0..=random.below(3)).map(|id| habits(id, replicas, random)).collect(),
             procedures: procedures(policy, random),
@@ -194,7 +194,7 @@ impl<P: Subject> Plan<P> {
             self.add_old_copy(random);
         }
         let (lost, new) = (any_of(random, members), any_of(random, members));
-        if matches!(self.policy.family(), Family::SingleLeader(_))
+        if matches!(self.policy.protocol(), ProtocolSettings::SingleLeader(_))
             && lost != new
             && random.per_mille(100)
         {
@@ -306,10 +306,10 @@ fn timers(round_trip: Duration) -> Timers {
     }
 }
 
-fn limits(family: Family, random: &mut Random) -> Limits {
+fn limits(protocol: ProtocolSettings, random: &mut Random) -> Limits {
     let usual = Limits::default();
     // A cluster file is refused unless a batch fits into a message.
-    let short = |message| if family.batch().is_some() { usual.message } else { message };
+    let short = |message| if protocol.batch().is_some() { usual.message } else { message };
     match random.below(4) {
         0 => Limits { log: 2_000 + random.below(50_000), message: short(1 << 20), ..usual },
         1 => Limits { store: 60_000 + random.below(100_000), ..usual },

@@ -12,7 +12,7 @@ use holdfast_models::settings::limits::{Faults, PROGRESS};
 use holdfast_models::settings::{Deployed, Deployment};
 use holdfast_models::single_leader::{AckRule, Election, Participant, Rejoin, Role, SingleLeader};
 use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value, is_majority};
-use holdfast_node::config::{Chosen, Family};
+use holdfast_node::config::{Chosen, ProtocolSettings};
 use holdfast_node::hosted::Hosted;
 use holdfast_node::node::restoring::{blank_in_recovery, successor};
 use holdfast_node::random::Random;
@@ -37,7 +37,7 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
     /// The policies with which costs are measured. The first are the defaults.
     const POLICIES: &[Policies];
 
-    fn family(self) -> Family;
+    fn protocol(self) -> ProtocolSettings;
 
     /// The default configuration for `replicas` nodes.
     fn by_default(replicas: u8, _: &mut Random) -> Self {
@@ -46,7 +46,7 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
 
     /// The first members.
     fn members(&self) -> ReplicaSet {
-        self.family().first_members(self.replicas())
+        self.protocol().first_members(self.replicas())
     }
 
     /// Whether writes succeed while only `core` is connected.
@@ -217,8 +217,8 @@ impl Subject for SingleLeader {
         &[("read", "lease=100/300")],
     ];
 
-    fn family(self) -> Family {
-        Family::SingleLeader(self)
+    fn protocol(self) -> ProtocolSettings {
+        ProtocolSettings::SingleLeader(self)
     }
 
     /// Some of the replicas wait to join.
@@ -282,8 +282,8 @@ impl Subject for SingleLeader {
 impl Subject for Leaderless {
     const POLICIES: &[Policies] = &[&[], &[("versions", "siblings")]];
 
-    fn family(self) -> Family {
-        Family::Leaderless(self)
+    fn protocol(self) -> ProtocolSettings {
+        ProtocolSettings::Leaderless(self)
     }
 
     /// Half of the clusters have switched anti-entropy off.
@@ -352,8 +352,8 @@ impl Subject for Convergent {
 
     const ACKNOWLEDGES_ALONE: bool = true;
 
-    fn family(self) -> Family {
-        Family::Convergent(self)
+    fn protocol(self) -> ProtocolSettings {
+        ProtocolSettings::Convergent(self)
     }
 
     fn reference(&self) -> Reference {
@@ -434,8 +434,8 @@ impl Subject for Certification {
 
     const IS_LINEARIZABLE: bool = false;
 
-    fn family(self) -> Family {
-        Family::Certification(self)
+    fn protocol(self) -> ProtocolSettings {
+        ProtocolSettings::Certification(self)
     }
 
     fn reference(&self) -> Reference {
@@ -502,8 +502,8 @@ impl Subject for HomeRegion {
 
     const ACKNOWLEDGES_ALONE: bool = true;
 
-    fn family(self) -> Family {
-        Family::HomeRegion(self)
+    fn protocol(self) -> ProtocolSettings {
+        ProtocolSettings::HomeRegion(self)
     }
 
     fn reference(&self) -> Reference {
@@ -556,8 +556,8 @@ impl Subject for Locking {
 
     const READS_ALONE: bool = true;
 
-    fn family(self) -> Family {
-        Family::Locking(self)
+    fn protocol(self) -> ProtocolSettings {
+        ProtocolSettings::Locking(self)
     }
 
     fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {

@@ -24,7 +24,7 @@ mod weakest;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use holdfast_scenarios::catalog::{Configuration, Family};
+use holdfast_scenarios::catalog::{AnyProtocol, Configuration};
 use holdfast_scenarios::decision::advice::{Cure, Search};
 use holdfast_scenarios::error::Failure;
 
@@ -43,7 +43,8 @@ use weakest::{Weakest, weakest};
 const TIME_FOR_DECIDING: Duration = Duration::from_secs(6);
 
 /// The properties that a user asks about in a configuration.
-pub type Wanted<'a> = &'a dyn Fn(&Family, &Configuration) -> Result<Vec<&'static str>, Failure>;
+pub type Wanted<'a> =
+    &'a dyn Fn(&AnyProtocol, &Configuration) -> Result<Vec<&'static str>, Failure>;
 
 /// The weakest server, topic or resource in a user's input, and the protocol that behaves like it.
 pub struct Deployment<'a> {
@@ -54,7 +55,7 @@ pub struct Deployment<'a> {
     /// How they translate to the protocol's.
     pub translation: Translation,
     /// The protocol.
-    pub family: &'a Family,
+    pub protocol: &'a AnyProtocol,
     /// The protocol's settings.
     pub configuration: Configuration,
     /// What the answer assumes.
@@ -87,15 +88,15 @@ impl<'a> Deployment<'a> {
     ) -> Result<Self, Failure> {
         conflicts::refuse_contradictions(product, asked)?;
         let compared = |scope: &Scope| {
-            let (family, configuration, _) = model.configured(&scope.chosen)?;
-            let kept = ClientGuarantee::Kept.property(family.name);
-            let others = wanted(family, &configuration)?.into_iter().filter(|it| *it != kept);
+            let (protocol, configuration, _) = model.configured(&scope.chosen)?;
+            let kept = ClientGuarantee::Kept.property(protocol.name);
+            let others = wanted(protocol, &configuration)?.into_iter().filter(|it| *it != kept);
             Ok([kept].into_iter().chain(others).collect())
         };
         let Weakest { scope, gaps, causes, unfinished } =
             weakest(&model, (product, asked), compared)?;
         let chosen = gaps.as_ref().map_or(&scope.chosen, |gaps| &gaps.shown).clone();
-        let (family, configuration, translation) = model.configured(&chosen)?;
+        let (protocol, configuration, translation) = model.configured(&chosen)?;
         let basis = Basis::of(asked, scope, &chosen, &translation, (gaps, causes));
         let late = unfinished.map(|it| {
             format!("The search for {} did not finish. Run it again with more --time.", it.name)
@@ -119,7 +120,7 @@ impl<'a> Deployment<'a> {
             product,
             chosen,
             translation,
-            family,
+            protocol,
             configuration,
             basis,
             notes,

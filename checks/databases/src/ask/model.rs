@@ -7,7 +7,7 @@ use holdfast_scenarios::decision::Decision;
 
 use super::arguments::in_its_words;
 use holdfast_scenarios::ask::guarantee;
-use holdfast_scenarios::catalog::{self, Configuration, Family};
+use holdfast_scenarios::catalog::{self, AnyProtocol, Configuration};
 use holdfast_scenarios::error::Failure;
 use holdfast_scenarios::explore::{Cause, Resources};
 
@@ -26,9 +26,9 @@ pub(super) enum Outcome {
 #[derive(Clone, Copy)]
 pub struct Model<'a> {
     /// The protocols to which products are translated.
-    pub families: &'a [Family],
+    pub protocols: &'a [AnyProtocol],
     /// Reads a protocol's flags.
-    pub read: fn(&Family, &[String]) -> Result<Configuration, Failure>,
+    pub read: fn(&AnyProtocol, &[String]) -> Result<Configuration, Failure>,
     /// The user's further flags for the protocol.
     pub more: &'a [String],
     /// The limits of each search.
@@ -45,12 +45,12 @@ impl<'a> Model<'a> {
     pub(super) fn configured(
         &self,
         chosen: &Chosen<'_>,
-    ) -> Result<(&'a Family, Configuration, Translation), Failure> {
+    ) -> Result<(&'a AnyProtocol, Configuration, Translation), Failure> {
         let translation = chosen.translation().map_err(Failure::Usage)?;
-        let family = catalog::family(self.families, translation.family)?;
-        let configuration = (self.read)(family, &[&translation.words(), self.more].concat())
+        let protocol = catalog::find_protocol(self.protocols, translation.protocol)?;
+        let configuration = (self.read)(protocol, &[&translation.words(), self.more].concat())
             .map_err(|misfit| in_its_words(chosen, misfit))?;
-        Ok((family, configuration, translation))
+        Ok((protocol, configuration, translation))
     }
 
     /// The result for each property, after a search of at `most` this long. Settings that cannot
@@ -69,13 +69,13 @@ impl<'a> Model<'a> {
     /// A search for violations of the properties called `names`, which has not run yet.
     pub(super) fn search(&self, chosen: &Chosen<'_>, names: &[&'static str]) -> Search {
         let prepared = || {
-            let (family, configuration, _) = self.configured(chosen).ok()?;
-            // Other settings may be those of another family, which has another name for keeping
+            let (protocol, configuration, _) = self.configured(chosen).ok()?;
+            // Other settings may be those of another protocol, which has another name for keeping
             // writes.
             let names: Vec<_> =
-                names.iter().map(|name| guarantee::in_family(name, family.name)).collect();
+                names.iter().map(|name| guarantee::in_protocol(name, protocol.name)).collect();
             let decision =
-                Decision::about(family, &configuration, &names).ok()?.first(names.first()?);
+                Decision::about(protocol, &configuration, &names).ok()?.first(names.first()?);
             Some(Search { decision: Some(decision), names })
         };
         prepared().unwrap_or_else(|| Search { decision: None, names: names.to_vec() })
@@ -135,5 +135,5 @@ pub(super) fn relevant_flags(chosen: &Chosen<'_>, property: &str) -> Option<Stri
     let translation = chosen.translation().ok()?;
     let is_of_writes = guarantee::is_about_lost_writes(property);
     let pairs = translation.pairs().filter(|(name, _)| !is_of_writes || !OF_READS.contains(name));
-    Some(format!("{} {:?}", translation.family, Vec::from_iter(pairs)))
+    Some(format!("{} {:?}", translation.protocol, Vec::from_iter(pairs)))
 }

@@ -80,14 +80,14 @@ impl Chosen<'_> {
         let mut translation = (self.product.translate)(&chosen)?;
         let (usual, members) = (translation.servers(), chosen.count(MEMBERS)?);
         if chosen.is_said(MEMBERS) && members != usual && usual > 1 {
-            if translation.family == "single-leader"
+            if translation.protocol == "single-leader"
                 && (1..=7).contains(&members)
                 && (usual == 3 || members > 2)
             {
                 translation.lines.iter_mut().for_each(|(_, it)| it.retain(|it| it.0 != "replicas"));
                 translation =
                     translation.with(self, MEMBERS, &[("replicas", &members.to_string())]);
-            } else if !translation.family.starts_with("multi-leader") || members < 2 {
+            } else if !translation.protocol.starts_with("multi-leader") || members < 2 {
                 let name = self.product.words.name;
                 return Err(format!(
                     "members: {members}: {name} is modelled with {usual} that hold each write"

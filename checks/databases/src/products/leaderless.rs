@@ -110,16 +110,16 @@ pub(crate) const CASSANDRA: Product = Product {
         let copies = if agrees { "2" } else { homes(chosen.get(WRITE)) };
         let failures = [("forgets", copies), ("unnoticed", "true")];
         let failures: &[_] = if chosen.syncs_periodically() { &failures } else { &[] };
-        let family = Translation::to("leaderless").with(chosen, "commitlog-sync", failures);
+        let protocol = Translation::to("leaderless").with(chosen, "commitlog-sync", failures);
         if agrees {
-            return Ok(family.with(chosen, TRANSACTIONS, &[("agreement", "everything")]));
+            return Ok(protocol.with(chosen, TRANSACTIONS, &[("agreement", "everything")]));
         }
         let mixed = chosen.get(TRANSACTIONS) == "mixed";
         let repairs = chosen.get("read-repair") == "BLOCKING";
         let hints = chosen.get(WRITE) == "ANY";
         let skew: &[_] =
             if chosen.is_on("synchronised-clocks") { &[("clock-skew", "0")] } else { &[] };
-        Ok(family
+        Ok(protocol
             .with(
                 chosen,
                 WRITE,

@@ -318,7 +318,7 @@ pub(crate) const GROUP_REPLICATION: Product = Product {
     },
     translate: |chosen| {
         let name = "group-replication-consistency";
-        let (family, means): (_, &[_]) = match chosen.get(name) {
+        let (protocol, means): (_, &[_]) = match chosen.get(name) {
             "BEFORE" => ("multi-leader-certification", &[("snapshot", "barrier")]),
             "AFTER" => (
                 "multi-leader-certification",
@@ -331,7 +331,7 @@ pub(crate) const GROUP_REPLICATION: Product = Product {
             "EVENTUAL" => ("multi-leader-certification", &[("snapshot", "local")]),
             _ => ("single-leader", &[("read", "leader")]),
         };
-        Ok(Translation::to(family).with(chosen, name, means))
+        Ok(Translation::to(protocol).with(chosen, name, means))
     },
     ..MYSQL
 };

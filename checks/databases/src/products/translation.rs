@@ -105,8 +105,8 @@ impl<'a> Chosen<'a> {
 /// The configuration of a protocol that behaves like a product with these settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Translation {
-    /// The family of the protocol.
-    pub family: &'static str,
+    /// The protocol of the protocol.
+    pub protocol: &'static str,
     /// Each setting of the product with the settings of the protocol that follow from it.
     pub lines: Vec<(String, Vec<(&'static str, String)>)>,
     /// Differences between the product and the protocol with these settings.
@@ -114,9 +114,9 @@ pub struct Translation {
 }
 
 impl Translation {
-    /// The protocol of `family` with its default settings.
-    pub(crate) const fn to(family: &'static str) -> Self {
-        Self { family, lines: Vec::new(), notes: Vec::new() }
+    /// The protocol of `protocol` with its default settings.
+    pub(crate) const fn to(protocol: &'static str) -> Self {
+        Self { protocol, lines: Vec::new(), notes: Vec::new() }
     }
 
     /// Records that `means` follows from the setting `name`.
@@ -144,10 +144,10 @@ impl Translation {
         pairs.map(|(name, value)| (*name, value.as_str()))
     }
 
-    /// The number of servers. Other families are modelled with as many as stand for three.
+    /// The number of servers. Other protocols are modelled with as many as stand for three.
     pub(crate) fn servers(&self) -> u8 {
         let count =
-            self.pairs().find(|(name, _)| *name == "replicas" && self.family == "single-leader");
+            self.pairs().find(|(name, _)| *name == "replicas" && self.protocol == "single-leader");
         count.and_then(|(_, count)| count.parse().ok()).unwrap_or(3)
     }
 

@@ -8,7 +8,7 @@ use holdfast_cluster::{Address, Verdict};
 
 use super::actions::{ServerAction, deeds, with_partition};
 use holdfast_scenarios::ask::Attempt;
-use holdfast_scenarios::catalog::{Family, family};
+use holdfast_scenarios::catalog::{AnyProtocol, find_protocol};
 use holdfast_scenarios::decision::Decision;
 use holdfast_scenarios::decision::ways::ways;
 use holdfast_scenarios::error::Failure;
@@ -16,10 +16,10 @@ use holdfast_scenarios::explore::Resources;
 use holdfast_scenarios::explore::interrupt;
 use holdfast_scenarios::verdict::{Finding, Judged, Statement};
 
-/// The family of products with a leader.
+/// The protocol of products with a leader.
 const SINGLE_LEADER: &str = "single-leader";
 
-/// The family of products whose nodes accept writes alone, and replicate them later.
+/// The protocol of products whose nodes accept writes alone, and replicate them later.
 pub(super) const MULTI_LEADER: &str = "multi-leader";
 
 /// The time limit for each guarantee.
@@ -29,7 +29,7 @@ const TIME: Duration = Duration::from_secs(20);
 #[derive(Clone, Copy)]
 pub struct Search<'a> {
     /// The protocols whose models are searched.
-    pub families: &'a [Family],
+    pub protocols: &'a [AnyProtocol],
     /// The limits of each search.
     pub resources: &'a Resources,
     /// The time limit for each guarantee, if it is not the default.
@@ -51,14 +51,14 @@ pub(super) fn replicas(product: &Product, chosen: &Chosen<'_>) -> Result<usize, 
     let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
     let said = translation.pairs().find(|(name, _)| *name == "replicas");
     // Without a leader, three are enough to go on without one of them.
-    let usual = if translation.family == SINGLE_LEADER { 1 } else { 3 };
+    let usual = if translation.protocol == SINGLE_LEADER { 1 } else { 3 };
     Ok(said.and_then(|(_, count)| count.parse().ok()).unwrap_or(usual))
 }
 
 /// The protocol's settings, adjusted for process crashes. Unlike a power failure, killing a process
 /// loses no unsynced writes.
 fn without_power_failures(translation: &Translation) -> impl Iterator<Item = (&'static str, &str)> {
-    let is_lazy = translation.family == SINGLE_LEADER
+    let is_lazy = translation.protocol == SINGLE_LEADER
         && translation.pairs().any(|pair| pair == ("persistence", "lazy"));
     let synced = is_lazy.then_some(("persistence", "before-ack"));
     translation.pairs().chain([("unclean-crashes", "0")]).chain(synced)
@@ -78,13 +78,13 @@ pub(super) fn find(
     interrupt::listen();
     let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
     let settings = without_power_failures(&translation);
-    let family = family(search.families, translation.family)?;
-    let configuration = family.configured(settings)?;
+    let protocol = find_protocol(search.protocols, translation.protocol)?;
+    let configuration = protocol.configured(settings)?;
     let proved = configuration.proved();
     // Servers replace a leader that is alone, and it may not know.
     let is_replaced = |pair| [("election", "majority"), ("election", "appointed")].contains(&pair);
     let is_replaced = translation.pairs().any(is_replaced);
-    let guarantees = ClientGuarantee::ALL.map(|guarantee| guarantee.property(translation.family));
+    let guarantees = ClientGuarantee::ALL.map(|guarantee| guarantee.property(translation.protocol));
     let wanted =
         guarantees.into_iter().filter(|name| property.is_none_or(|wanted| wanted == *name));
     let wanted = wanted.filter(|name| proved.iter().all(|(proved, _)| proved != name));
@@ -94,7 +94,7 @@ pub(super) fn find(
         let until = Instant::now() + time;
         let mut left = configuration.small_scenarios()?;
         left.extend(configuration.own_scenarios(&[name])?);
-        left.extend(configuration.tried(&ways(family, &[name]))?);
+        left.extend(configuration.tried(&ways(protocol, &[name]))?);
         // A decision ends with its first violations. If servers can repeat none of them, the other
         // scenarios are asked.
         loop {
@@ -106,7 +106,7 @@ pub(super) fn find(
                 break;
             }
             for (scenario, judged) in broken {
-                match repeated(scenario, judged, translation.family, is_replaced) {
+                match repeated(scenario, judged, translation.protocol, is_replaced) {
                     Some(Ok(found)) => return Ok(Some(found)),
                     Some(Err(cause)) => reason = reason.or(Some(cause)),
                     None => {}
@@ -146,7 +146,7 @@ fn violations<'a>(decision: &'a Decision, property: &str) -> Vec<(&'a Attempt, &
 fn repeated(
     scenario: &Attempt,
     judged: &Judged,
-    family: &str,
+    protocol: &str,
     is_replaced: bool,
 ) -> Option<Result<Counterexample, String>> {
     let trace = judged.trace.as_ref()?;
@@ -155,7 +155,7 @@ fn repeated(
     };
     let replicas = trace.story.participants.iter().filter(is_replica).count();
     Some(deeds(&scenario.cluster.acts(&trace.path)?).map(|(mut deeds, leader)| {
-        if ![SINGLE_LEADER, MULTI_LEADER].contains(&family) {
+        if ![SINGLE_LEADER, MULTI_LEADER].contains(&protocol) {
             // Before they acknowledge, equals send messages that are theirs alone.
             deeds.retain(|deed| !matches!(deed, ServerAction::Replicate { .. }));
         }

@@ -230,7 +230,7 @@ fn survive(
     out: &mut dyn Write,
 ) -> Result<Outcome, Failure> {
     let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
-    if translation.family == MULTI_LEADER {
+    if translation.protocol == MULTI_LEADER {
         let name = product.words.name;
         let said = format!("{name} has no failover: a node that is down keeps its latest writes");
         return Err(Failure::Usage(said));

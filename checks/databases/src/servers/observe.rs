@@ -103,16 +103,17 @@ fn outcomes(
     rounds: usize,
     search: &Search<'_>,
 ) -> Result<Vec<Outcome>, Failure> {
-    let family = (product.translate)(chosen).map_err(Failure::Usage)?.family;
+    let protocol = (product.translate)(chosen).map_err(Failure::Usage)?.protocol;
     let mut outcomes = Vec::new();
     for guarantee in [ClientGuarantee::Kept, ClientGuarantee::Fresh] {
         // What servers cannot repeat is no observation.
-        let found = counterexample::find(product, chosen, Some(guarantee.property(family)), search);
+        let found =
+            counterexample::find(product, chosen, Some(guarantee.property(protocol)), search);
         if let Ok(Some(found)) = found {
             outcomes.extend(perform(engine, product, chosen, &found, false, &mut sink())?);
             return Ok(outcomes);
         }
-        if guarantee == ClientGuarantee::Kept && family != MULTI_LEADER {
+        if guarantee == ClientGuarantee::Kept && protocol != MULTI_LEADER {
             outcomes.push(survive(engine, product, chosen, rounds, &mut sink())?);
         }
     }

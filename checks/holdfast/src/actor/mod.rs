@@ -12,7 +12,7 @@ use std::process::ExitCode;
 
 use holdfast_cluster::Section;
 use holdfast_contract::protocol::Purpose;
-use holdfast_scenarios::catalog::Family;
+use holdfast_scenarios::catalog::AnyProtocol;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stateright::actor::{Actor, Id};
@@ -122,9 +122,9 @@ pub trait System:
 /// them.
 #[track_caller]
 pub fn assert_scenarios<S: System>() {
-    crate::assertion::assert_as_claimed(
-        &Family::of(holdfast_check::own::definition::<Actors<S>>()),
-    );
+    crate::assertion::assert_as_claimed(&AnyProtocol::of(holdfast_check::own::definition::<
+        Actors<S>,
+    >()));
 }
 
 /// The `main` function of an actor's package.

@@ -15,7 +15,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_node::cli::node::own::{Clients, OwnNode, run};
 use holdfast_node::config::{Chosen, Policies, WrongPolicy};
-use holdfast_scenarios::catalog::Family;
+use holdfast_scenarios::catalog::AnyProtocol;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -48,7 +48,7 @@ impl<P> Sendable for P where
 /// Without the feature `nodes`, messages, timers and durable states need not be serializable.
 #[must_use]
 pub fn main<P: Sendable>() -> ExitCode {
-    main_beside(|| vec![Family::of(holdfast_check::own::definition::<P>())], command::<P>)
+    main_beside(|| vec![AnyProtocol::of(holdfast_check::own::definition::<P>())], command::<P>)
 }
 
 fn command<P: Sendable>(program: &'static str, words: &[OsString]) -> ExitCode {

@@ -4,7 +4,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use holdfast_scenarios::catalog::{Family, Section};
+use holdfast_scenarios::catalog::{AnyProtocol, Section};
 use holdfast_scenarios::generated::SEPARATOR;
 
 use super::black_box::{BlackBox, Checked};
@@ -19,9 +19,9 @@ use super::workload::{PREFIX, Workload};
 /// traces, and the commands that open them.
 #[track_caller]
 pub fn assert_scenarios<P: Checked>() {
-    crate::assertion::assert_as_claimed(&Family::of(
-        holdfast_check::own::definition::<BlackBox<P>>(),
-    ));
+    crate::assertion::assert_as_claimed(&AnyProtocol::of(holdfast_check::own::definition::<
+        BlackBox<P>,
+    >()));
 }
 
 /// Tries to violate [`Checked::PROMISES`], first in long random runs and then in exhaustive
@@ -52,13 +52,13 @@ pub fn main<P: Checked>() -> ExitCode {
         return ExitCode::from(2);
     }
     holdfast_check::main_of(|| {
-        let mut family = Family::of(holdfast_check::own::definition::<BlackBox<P>>());
+        let mut protocol = AnyProtocol::of(holdfast_check::own::definition::<BlackBox<P>>());
         let entries: Vec<_> =
             named_workloads::<P>().flatten().map(|workload| workload.entry::<P>()).collect();
-        family
+        protocol
             .sections
             .extend((!entries.is_empty()).then_some(Section { title: "Sweep", entries }));
-        vec![family]
+        vec![protocol]
     })
 }
 

@@ -25,10 +25,10 @@ impl ClientGuarantee {
         }
     }
 
-    /// The property that states the guarantee for a family of protocols.
+    /// The property that states the guarantee for a protocol.
     #[must_use]
-    pub fn property(self, family: &str) -> &'static str {
-        match (self, family) {
+    pub fn property(self, protocol: &str) -> &'static str {
+        match (self, protocol) {
             (Self::Kept, "multi-leader") => "no-write-gives-way-unseen",
             (Self::Kept, "multi-leader-certification") => {
                 "acknowledged-transactions-are-remembered"
@@ -40,15 +40,15 @@ impl ClientGuarantee {
     }
 }
 
-/// Whether `name` is some family's name for keeping writes.
+/// Whether `name` is some protocol's name for keeping writes.
 #[must_use]
 pub fn is_about_lost_writes(name: &str) -> bool {
-    let families = ["single-leader", "multi-leader", "multi-leader-certification"];
-    families.iter().any(|other| ClientGuarantee::Kept.property(other) == name)
+    let protocols = ["single-leader", "multi-leader", "multi-leader-certification"];
+    protocols.iter().any(|other| ClientGuarantee::Kept.property(other) == name)
 }
 
-/// The name in `family` of the property that another family calls `name`.
+/// The name in `protocol` of the property that another protocol calls `name`.
 #[must_use]
-pub fn in_family<'a>(name: &'a str, family: &str) -> &'a str {
-    if is_about_lost_writes(name) { ClientGuarantee::Kept.property(family) } else { name }
+pub fn in_protocol<'a>(name: &'a str, protocol: &str) -> &'a str {
+    if is_about_lost_writes(name) { ClientGuarantee::Kept.property(protocol) } else { name }
 }

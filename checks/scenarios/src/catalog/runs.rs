@@ -1,10 +1,10 @@
-//! The long random runs of a family. For the built-in protocols that nodes run, the scenario of
+//! The long random runs of a protocol. For the built-in protocols that nodes run, the scenario of
 //! each run is drawn from its seed. For other protocols, the runs extend the handwritten scenarios.
 
 use holdfast_cluster::{Environment, FaultBudget, NetworkKind, Verdict};
 use holdfast_space::random::LongRun;
 
-use super::{AnyScenario, Family, family};
+use super::{AnyProtocol, AnyScenario, find_protocol};
 use crate::explore::Trace;
 use crate::generated::random::{Options, Run, seed};
 use crate::generated::{Generated, RANDOM_RUNS, SEED, SEPARATOR};
@@ -16,7 +16,7 @@ const DRAWN: u64 = 640;
 /// The minimum number of runs that extend handwritten scenarios: in total, and for each scenario.
 const EXTENDED: (usize, usize) = (16, 2);
 
-/// The source of a family's random runs. Each seed determines one run.
+/// The source of a protocol's random runs. Each seed determines one run.
 pub enum RandomRuns {
     /// Each seed draws settings, faults and requests.
     Drawn(Generated),
@@ -25,12 +25,12 @@ pub enum RandomRuns {
 }
 
 impl RandomRuns {
-    /// The runs of `family`, unless they would check nothing.
+    /// The runs of `protocol`, unless they would check nothing.
     #[must_use]
-    pub fn of(family: &Family) -> Option<Self> {
-        family.generated().map(Self::Drawn).or_else(|| {
-            let extensible = family.entries().filter(|it| !family.bounded.contains(&it.name));
-            let each = extensible.map(|it| (it.clone(), unrefuted(family, it)));
+    pub fn of(protocol: &AnyProtocol) -> Option<Self> {
+        protocol.generated().map(Self::Drawn).or_else(|| {
+            let extensible = protocol.entries().filter(|it| !protocol.bounded.contains(&it.name));
+            let each = extensible.map(|it| (it.clone(), unrefuted(protocol, it)));
             let scenarios: Vec<_> = each.filter(|(_, properties)| !properties.is_empty()).collect();
             (!scenarios.is_empty()).then_some(Self::Extended(scenarios))
         })
@@ -43,19 +43,23 @@ impl RandomRuns {
         Self::Extended(vec![(scenario, guaranteed)])
     }
 
-    /// Parses a name such as `single-leader:seed=17` into family, runs and seed. A scenario's name
-    /// may replace the family's.
+    /// Parses a name such as `single-leader:seed=17` into protocol, runs and seed. A scenario's
+    /// name may replace the protocol's.
     #[must_use]
-    pub fn named<'a>(families: &'a [Family], name: &str) -> Option<(&'a Family, Self, u64)> {
+    pub fn named<'a>(
+        protocols: &'a [AnyProtocol],
+        name: &str,
+    ) -> Option<(&'a AnyProtocol, Self, u64)> {
         let (name, rest) = name.rsplit_once(SEPARATOR)?;
         let seed = seed(rest)?.ok()?;
-        let of_scenario = families.iter().find_map(|family| {
+        let of_scenario = protocols.iter().find_map(|protocol| {
             let scenario =
-                family.entries().find(|it| it.name == name && family.generated().is_none())?;
-            Some((family, Self::extending(scenario.clone()), seed))
+                protocol.entries().find(|it| it.name == name && protocol.generated().is_none())?;
+            Some((protocol, Self::extending(scenario.clone()), seed))
         });
-        of_scenario
-            .or_else(|| family(families, name).ok().and_then(|it| Some((it, Self::of(it)?, seed))))
+        of_scenario.or_else(|| {
+            find_protocol(protocols, name).ok().and_then(|it| Some((it, Self::of(it)?, seed)))
+        })
     }
 
     /// The number of runs that `check` takes.
@@ -138,8 +142,8 @@ fn entry(
 
 /// The properties that `scenario` claims to hold, except those with a known counterexample that a
 /// long run could repeat.
-fn unrefuted(family: &Family, scenario: &AnyScenario) -> Vec<usize> {
-    let within = family.entries().filter(|it| {
+fn unrefuted(protocol: &AnyProtocol, scenario: &AnyScenario) -> Vec<usize> {
+    let within = protocol.entries().filter(|it| {
         it.settings() == scenario.settings() && can_have(scenario.environment, it.environment)
     });
     let violated: Vec<_> = within

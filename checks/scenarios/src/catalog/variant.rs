@@ -15,7 +15,7 @@ use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Cluster, Workload, interned};
 use holdfast_contract::settings::{Design, GivenUp};
 
-use super::{AnyScenario, Configuration, Family};
+use super::{AnyProtocol, AnyScenario, Configuration};
 use crate::ask::of_a_row;
 use crate::error::Failure;
 use crate::generated::design_run;
@@ -37,7 +37,7 @@ const STEPS: usize = 200;
 #[derive(Clone, Debug)]
 pub struct Variant<'a> {
     /// The protocol.
-    pub family: &'a Family,
+    pub protocol: &'a AnyProtocol,
     /// The row of the table.
     pub origin: &'a Design<Vec<Setting>>,
     /// The settings that differ from that row.
@@ -51,19 +51,19 @@ impl<'a> Variant<'a> {
     /// name that selects one of its scenarios, which is empty for the row itself.
     #[must_use]
     pub fn named<'n>(
-        families: &'a [Family],
+        protocols: &'a [AnyProtocol],
         name: &'n str,
     ) -> Option<Result<(Self, &'n str), Failure>> {
         let mut parts = name.strip_prefix("design-")?.split('+');
         let head = parts.next()?;
-        let designs = families.iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
-        let (family, origin, rest) = designs
-            .filter_map(|(family, design)| match head.strip_prefix(design.name)? {
-                "" => Some((family, design, "")),
-                rest => Some((family, design, rest.strip_prefix('-')?)),
+        let designs = protocols.iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
+        let (protocol, origin, rest) = designs
+            .filter_map(|(protocol, design)| match head.strip_prefix(design.name)? {
+                "" => Some((protocol, design, "")),
+                rest => Some((protocol, design, rest.strip_prefix('-')?)),
             })
             .min_by_key(|(.., rest)| rest.len())?;
-        Some(Self::new(family, origin, parts).map(|it| (it, rest)))
+        Some(Self::new(protocol, origin, parts).map(|it| (it, rest)))
     }
 
     /// The design `origin` with `changes` such as `ack=async`.
@@ -71,11 +71,11 @@ impl<'a> Variant<'a> {
     /// # Errors
     /// If there is no such setting or value, or if the settings do not fit together.
     pub fn new<'n>(
-        family: &'a Family,
+        protocol: &'a AnyProtocol,
         origin: &'a Design<Vec<Setting>>,
         changes: impl Iterator<Item = &'n str>,
     ) -> Result<Self, Failure> {
-        let known = family.choices()?;
+        let known = protocol.choices()?;
         let change = |text: &str| {
             let (name, value) = text.split_once('=').unwrap_or((text, ""));
             let names = known.iter().map(|it| it.name);
@@ -87,8 +87,8 @@ impl<'a> Variant<'a> {
         let kept =
             origin.settings.iter().filter(|it| changes.iter().all(|new| new.flag != it.flag));
         let configuration =
-            family.configured(kept.chain(&changes).map(|it| (it.flag, &it.value)))?;
-        Ok(Self { family, origin, changes, configuration })
+            protocol.configured(kept.chain(&changes).map(|it| (it.flag, &it.value)))?;
+        Ok(Self { protocol, origin, changes, configuration })
     }
 
     /// The name of the row, or with a `part` that of one of its scenarios.
@@ -130,12 +130,12 @@ impl<'a> Variant<'a> {
     /// The scenarios in which clients choose their requests, the cheapest first.
     #[must_use]
     pub fn workloads(&self, depth: Depth) -> Vec<AnyScenario> {
-        Workloads::all(self.family, depth).iter().map(|it| self.of_workloads(it)).collect()
+        Workloads::all(self.protocol, depth).iter().map(|it| self.of_workloads(it)).collect()
     }
 
     fn of_workloads(&self, workloads: &Workloads) -> AnyScenario {
         let question = "Are the guarantees kept, whichever requests the clients choose,";
-        let cluster = workloads.cluster(self.family, &self.configuration.question.protocol);
+        let cluster = workloads.cluster(self.protocol, &self.configuration.question.protocol);
         self.scripted(&workloads.to_string(), question, cluster)
     }
 
@@ -150,7 +150,7 @@ impl<'a> Variant<'a> {
         let question = "Is the guarantee kept in a random run";
         let part = format!("{property}-{seed}");
         let (definition, protocol) =
-            (self.family.definition, &self.configuration.question.protocol);
+            (self.protocol.definition, &self.configuration.question.protocol);
         let run = |workload| {
             let properties = Vec::from_iter(of_columns(definition).find(|it| it.name == property));
             self.entry(
@@ -174,7 +174,7 @@ impl<'a> Variant<'a> {
     /// Whether the changes have caused the [limit](Self::limit) on `property`.
     #[must_use]
     pub fn has_a_new_limit(&self, property: &str) -> bool {
-        let origin = Self::new(self.family, self.origin, std::iter::empty());
+        let origin = Self::new(self.protocol, self.origin, std::iter::empty());
         let limit = self.limit(property);
         limit.is_some() && origin.is_ok_and(|it| it.limit(property) != limit)
     }
@@ -210,14 +210,14 @@ impl<'a> Variant<'a> {
         let question = interned(&format!("{question} in the design {origin}{with}{changed}?"));
         let spared = &mut cluster.environment.spared;
         *spared = spared.union(self.configuration.question.spared);
-        AnyScenario::new(self.family.definition, self.name(part), cluster)
+        AnyScenario::new(self.protocol.definition, self.name(part), cluster)
             .listed(VARIANTS, question)
     }
 
     /// Like [`Self::entry`]. The scripts are written for a leader at replica 0, but a user's
     /// protocol may serve elsewhere.
     fn scripted(&self, part: &str, question: &str, mut cluster: Cluster<Erased>) -> AnyScenario {
-        cluster.environment.follows_redirects = self.family.is_own;
+        cluster.environment.follows_redirects = self.protocol.is_own;
         self.entry(part, question, cluster)
     }
 }

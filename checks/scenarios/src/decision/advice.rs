@@ -13,7 +13,7 @@ use holdfast_cluster::consistency::Guarantee;
 
 use super::Decision;
 use crate::ask::{Attempt, Way};
-use crate::catalog::{Configuration, Family, Setting};
+use crate::catalog::{AnyProtocol, Configuration, Setting};
 use crate::explore::{Resources, SearchOptions, Sought, Supervisor};
 use crate::verdict::Kind;
 
@@ -70,7 +70,7 @@ pub struct Cure {
 
 /// A search for settings under which a violated guarantee holds.
 pub struct Search<'a> {
-    family: &'a Family,
+    protocol: &'a AnyProtocol,
     /// The violated guarantee.
     property: &'static str,
     /// A generated scenario that violates the guarantee.
@@ -81,16 +81,16 @@ pub struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Prepares a search for settings under which `family` satisfies `property`. The search gives
+    /// Prepares a search for settings under which `protocol` satisfies `property`. The search gives
     /// up at `until`.
     #[must_use]
     pub const fn new(
-        family: &'a Family,
+        protocol: &'a AnyProtocol,
         (property, violated_in): (&'static str, &'a Attempt),
         resources: &'a Resources,
         until: Instant,
     ) -> Self {
-        Self { family, property, violated_in, resources, until }
+        Self { protocol, property, violated_in, resources, until }
     }
 
     /// The change of one setting that costs least, among those that are proved or decided in time.
@@ -129,7 +129,7 @@ impl<'a> Search<'a> {
 
     /// Runs the full check for a configuration that has passed [`Self::may_keep`].
     fn is_decided_so(&self, configuration: &Configuration) -> bool {
-        let decision = Decision::about(self.family, configuration, &[self.property]);
+        let decision = Decision::about(self.protocol, configuration, &[self.property]);
         decision.is_ok_and(|mut decision| {
             decision.run(self.until.saturating_duration_since(Instant::now()), self.resources);
             decision.holds(self.property)

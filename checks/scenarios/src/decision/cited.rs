@@ -5,7 +5,7 @@
 //! settings of the question, the search may be too small, so the guarantee is not decided.
 
 use crate::ask::Way;
-use crate::catalog::{Configuration, Family, Setting};
+use crate::catalog::{AnyProtocol, Configuration, Setting};
 use crate::error::Failure;
 use holdfast_contract::settings::GivenUp;
 
@@ -16,13 +16,13 @@ use super::ways::{LIMITS, violated, ways_of};
 impl Decision {
     /// The same question, in which the limits and the missing safeguards of `configuration` count.
     #[must_use]
-    pub fn citing(mut self, family: &Family, configuration: &Configuration) -> Self {
+    pub fn citing(mut self, protocol: &AnyProtocol, configuration: &Configuration) -> Self {
         let limits = configuration.withheld();
         // The first limit of a setting is the cause of its others, so its scenario says most.
         let cause =
             |of: &GivenUp| limits.iter().find(|it| it.setting == of.setting).unwrap_or(of).scenario;
         self.cited = limits.iter().map(|it| (it.property, cause(it))).collect();
-        self.cited.extend(safeguards::violations(family, configuration));
+        self.cited.extend(safeguards::violations(protocol, configuration));
         self
     }
 
@@ -32,7 +32,7 @@ impl Decision {
     /// If a flag names a replica that does not exist.
     pub fn trying_cited(
         mut self,
-        family: &Family,
+        protocol: &AnyProtocol,
         configuration: &Configuration,
     ) -> Result<Self, Failure> {
         let (limits, chosen) = (configuration.withheld(), configuration.settings());
@@ -43,7 +43,7 @@ impl Decision {
         let (limited, others): (Vec<_>, Vec<_>) =
             self.wanted.iter().copied().partition(|name| self.cited(name).is_some());
         let mut ways = Vec::new();
-        for entry in family.entries() {
+        for entry in protocol.entries() {
             // A setting may have several values, of which the limit's scenario shows one.
             let is_cited = limits.iter().any(|it| it.scenario == entry.name);
             if is_cited || entry.settings().iter().any(is_blamed) {

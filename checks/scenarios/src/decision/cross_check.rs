@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use crate::ask::Attempt;
-use crate::catalog::{Configuration, Family};
+use crate::catalog::{AnyProtocol, Configuration};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, Reductions, SearchOptions, Sought, Supervisor};
 use crate::explore::{Resources, on_threads};
@@ -33,7 +33,7 @@ impl Decision {
     /// If a limit names a replica that does not exist.
     pub fn cross_checked(
         self,
-        family: &Family,
+        protocol: &AnyProtocol,
         configuration: &Configuration,
         resources: &Resources,
     ) -> Result<Self, Failure> {
@@ -43,7 +43,7 @@ impl Decision {
             return Ok(self);
         }
         let mut scenarios = configuration.own_scenarios(&proved)?;
-        scenarios.extend(configuration.tried(&ways(family, &proved))?);
+        scenarios.extend(configuration.tried(&ways(protocol, &proved))?);
         let (supervisor, each) =
             (Supervisor::new(resources.memory), STATES / scenarios.len().max(1));
         let found = on_threads(&scenarios, resources.threads, |it| {
@@ -54,7 +54,7 @@ impl Decision {
         else {
             return Ok(self);
         };
-        let mut searched = Self::except(family, configuration, &self.wanted, None)?;
+        let mut searched = Self::except(protocol, configuration, &self.wanted, None)?;
         searched.add_explored(scenario, found);
         let contradicted = proved.iter().find(|name| searched.is_violated(name));
         let contradicted = contradicted.and_then(|name| self.theorem(name));

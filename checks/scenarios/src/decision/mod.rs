@@ -32,7 +32,7 @@ use holdfast_cluster::Verdict;
 use holdfast_cluster::consistency::Guarantee;
 
 use crate::ask::{Answer, Attempt, Way, answers};
-use crate::catalog::{Configuration, Family};
+use crate::catalog::{AnyProtocol, Configuration};
 use crate::error::Failure;
 use crate::explore::Cause;
 use crate::invariants::Invariant;
@@ -73,7 +73,7 @@ impl Decision {
     /// # Errors
     /// If a limit names a replica that does not exist.
     pub fn about(
-        family: &Family,
+        protocol: &AnyProtocol,
         configuration: &Configuration,
         properties: &[&'static str],
     ) -> Result<Self, Failure> {
@@ -84,9 +84,9 @@ impl Decision {
         let decision = if open.is_empty() {
             Self::of(Vec::new(), properties)
         } else {
-            let mut ways = ways(family, properties);
+            let mut ways = ways(protocol, properties);
             ways.retain(|way| open.contains(&way.property));
-            Self::on(&ways, configuration, &open, Some(family))?
+            Self::on(&ways, configuration, &open, Some(protocol))?
         };
         Ok(Self { wanted: properties.to_vec(), ..decision }.knowing(configuration))
     }
@@ -143,18 +143,18 @@ impl Decision {
     /// # Errors
     /// If a limit names a replica that does not exist.
     pub fn except(
-        family: &Family,
+        protocol: &AnyProtocol,
         configuration: &Configuration,
         properties: &[&'static str],
         except: Option<&str>,
     ) -> Result<Self, Failure> {
-        let mut ways = ways(family, properties);
+        let mut ways = ways(protocol, properties);
         ways.retain(|way| Some(way.scenario) != except);
-        Self::on(&ways, configuration, properties, except.is_none().then_some(family))
+        Self::on(&ways, configuration, properties, except.is_none().then_some(protocol))
     }
 
     /// The question in the scenarios made for `configuration`, in those of `ways`, and in those
-    /// where the scenarios of `family` show what its missing safeguards are for.
+    /// where the scenarios of `protocol` show what its missing safeguards are for.
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
@@ -162,7 +162,7 @@ impl Decision {
         ways: &[Way],
         configuration: &Configuration,
         properties: &[&'static str],
-        family: Option<&Family>,
+        protocol: Option<&AnyProtocol>,
     ) -> Result<Self, Failure> {
         // Each state of an invariant tries every set of replicas.
         let is_of_invariants = properties.iter().all(|it| Invariant::named(it).is_some());
@@ -171,7 +171,7 @@ impl Decision {
         let fewer = enough.as_ref().map(|(count, _)| *count);
         let configuration = enough.as_ref().map_or(configuration, |(_, smaller)| smaller);
         let other_sizes = match protocol {
-            Some(protocol) => safeguards::attempts(protocol, configuration, properties)?,
+            Some(protocol) => safeguards::scenarios(protocol, configuration, properties)?,
             None => Vec::new(),
         };
         let mut scenarios = configuration.own_scenarios(properties)?;
@@ -343,9 +343,10 @@ impl Decision {
     }
 }
 
-/// All properties that a question about `family` can name.
-pub fn properties(family: &Family) -> Vec<&'static str> {
-    let own = family.properties.iter().chain(&family.invariants).map(|statement| statement.name);
+/// All properties that a question about `protocol` can name.
+pub fn properties(protocol: &AnyProtocol) -> Vec<&'static str> {
+    let own =
+        protocol.properties.iter().chain(&protocol.invariants).map(|statement| statement.name);
     let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
     own.chain(guarantees.map(|guarantee| guarantee.name())).collect()
 }

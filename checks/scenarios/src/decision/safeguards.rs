@@ -9,7 +9,7 @@ use holdfast_cluster::Environment;
 
 use super::ways::{violated, ways_of};
 use crate::ask::Attempt;
-use crate::catalog::{AnyScenario, Configuration, Family, Setting};
+use crate::catalog::{AnyProtocol, AnyScenario, Configuration, Setting};
 use crate::error::Failure;
 
 /// The settings for sizes and counts. A safeguard often matters only when they are small.
@@ -17,25 +17,25 @@ const SIZES: [&str; 4] = ["replicas", "batch", "compact-after", "compact-keeping
 
 /// The scenarios without the same safeguards as `configuration`.
 fn scenarios<'a>(
-    family: &'a Family,
+    protocol: &'a AnyProtocol,
     configuration: &Configuration,
 ) -> impl Iterator<Item = &'a AnyScenario> {
     let settings = configuration.settings().into_iter();
     let off: Vec<_> =
         settings.filter(|one| one.flag == "without").map(|setting| setting.value).collect();
-    family.entries().filter(move |entry| !off.is_empty() && entry.without() == off)
+    protocol.entries().filter(move |entry| !off.is_empty() && entry.without() == off)
 }
 
 /// The properties that the scenarios of the missing safeguards violate.
-pub fn broken(family: &Family, configuration: &Configuration) -> Vec<&'static str> {
-    let scenarios = scenarios(family, configuration);
+pub fn broken(protocol: &AnyProtocol, configuration: &Configuration) -> Vec<&'static str> {
+    let scenarios = scenarios(protocol, configuration);
     scenarios.flat_map(|it| violated(it).map(|(at, _)| it.claims[at].0.name)).collect()
 }
 
 /// The properties that a scenario violates with the same safeguards, settings and faults as
 /// `configuration`, each with that scenario. Only its sizes may differ.
 pub(crate) fn violations(
-    family: &Family,
+    protocol: &AnyProtocol,
     configuration: &Configuration,
 ) -> Vec<(&'static str, &'static str)> {
     let chosen = configuration.settings();
@@ -44,7 +44,7 @@ pub(crate) fn violations(
         entry.settings().iter().all(|it| chosen.contains(it) || sizes.contains(it))
             && configuration.allows(entry.workload())
     };
-    let alike = scenarios(family, configuration).filter(is_alike);
+    let alike = scenarios(protocol, configuration).filter(is_alike);
     alike.flat_map(|it| violated(it).map(|(at, _)| (it.claims[at].0.name, it.name))).collect()
 }
 
@@ -58,8 +58,8 @@ fn sizes(entry: &AnyScenario, configuration: &Configuration) -> Vec<Setting> {
 
 /// The sizes with which the scenario called `name` was explored, if they are those of a safeguard's
 /// scenario.
-pub fn sizes_in(family: &Family, configuration: &Configuration, name: &str) -> Vec<Setting> {
-    let mut entries = scenarios(family, configuration);
+pub fn sizes_in(protocol: &AnyProtocol, configuration: &Configuration, name: &str) -> Vec<Setting> {
+    let mut entries = scenarios(protocol, configuration);
     let entry = entries.find(|entry| entry.name == name);
     entry.map_or_else(Vec::new, |entry| sizes(entry, configuration))
 }
@@ -68,13 +68,13 @@ pub fn sizes_in(family: &Family, configuration: &Configuration, name: &str) -> V
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub(crate) fn attempts(
+pub(crate) fn scenarios(
     protocol: &AnyProtocol,
     configuration: &Configuration,
     properties: &[&'static str],
 ) -> Result<Vec<Attempt>, Failure> {
     let mut cases = Vec::new();
-    for entry in scenarios(family, configuration) {
+    for entry in scenarios(protocol, configuration) {
         let sizes = sizes(entry, configuration).into_iter();
         let mut like_it = configuration.clone();
         for Setting { flag, value } in sizes {

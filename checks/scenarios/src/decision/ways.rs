@@ -25,7 +25,7 @@ use holdfast_contract::vocabulary::ReplicaSet;
 
 use super::stale::StaleRead;
 use crate::ask::Way;
-use crate::catalog::{AnyScenario, Family, Setting, entries};
+use crate::catalog::{AnyProtocol, AnyScenario, Setting, entries};
 use crate::explore::{SearchOptions, Sought, Supervisor, Trace};
 use crate::invariants::{INVARIANTS, Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT};
 use crate::verdict::Kind;
@@ -57,10 +57,10 @@ static TRACES: LazyLock<BTreeMap<(&str, &str), Vec<usize>>> = LazyLock::new(|| {
 /// The known ways to violate `properties`, the shortest first. Those that need no copies of
 /// messages come again at the end, on a network that makes copies: which of the two has fewer
 /// states depends on the configuration.
-pub fn ways(family: &Family, properties: &[&'static str]) -> Vec<Way> {
+pub fn ways(protocol: &AnyProtocol, properties: &[&'static str]) -> Vec<Way> {
     // The table of designs only repeats violations that other scenarios show. The counterexamples
     // of limits are tried where their limits apply. Most preparations suit one configuration.
-    let entries = family.entries().filter(|entry| ![DESIGNS, LIMITS].contains(&entry.section));
+    let entries = protocol.entries().filter(|entry| ![DESIGNS, LIMITS].contains(&entry.section));
     let entries = entries.filter(|entry| preparation(entry.clients).is_empty());
     let mut found: Vec<_> = entries.flat_map(|entry| steps_of(entry, properties)).collect();
     found.sort_by_key(|(steps, _)| *steps);
@@ -94,7 +94,7 @@ fn steps_of(entry: &AnyScenario, properties: &[&'static str]) -> Vec<(u16, Way)>
             implies(wanted, statement.name)
                 || !properties.contains(&statement.name)
                     && !shown.contains(wanted)
-                    && endangers(statement.name, wanted, entry.family)
+                    && endangers(statement.name, wanted, entry.protocol)
         });
         let wanted: Vec<_> = wanted.copied().collect();
         let may_be_stale = statement.name == Guarantee::Linearizable.name();
@@ -142,13 +142,13 @@ fn implies(wanted: &str, violated: &str) -> bool {
 }
 
 /// Whether the violation of `lemma` is worth trying on the invariant `name`.
-fn endangers(lemma: &str, name: &str, family: &str) -> bool {
+fn endangers(lemma: &str, name: &str, protocol: &str) -> bool {
     // Most writes are lost after a quorum has lacked them.
     let durability = (name == QUORUMS_INTERSECT.name).then_some(&NO_ACKNOWLEDGED_WRITE_IS_LOST);
     Invariant::named(name)
         .into_iter()
         .chain(durability)
-        .flat_map(|it| it.lemmas(family))
+        .flat_map(|it| it.lemmas(protocol))
         .any(|it| it == lemma)
 }
 
@@ -234,12 +234,12 @@ fn searched(case: &AnyScenario, index: usize) -> Option<Vec<usize>> {
 }
 
 /// Writes the table.
-pub fn write(families: &[Family], out: &mut dyn Write) -> io::Result<()> {
-    for entry in entries(families) {
+pub fn write(protocols: &[AnyProtocol], out: &mut dyn Write) -> io::Result<()> {
+    for entry in entries(protocols) {
         let is_endangered = |name: &&str| {
             entry.section != DESIGNS
                 && violated(entry)
-                    .any(|(at, _)| endangers(entry.claims[at].0.name, name, entry.family))
+                    .any(|(at, _)| endangers(entry.claims[at].0.name, name, entry.protocol))
         };
         let invariants = INVARIANTS.into_iter().map(|it| it.name).filter(is_endangered);
         let invariants =

@@ -48,7 +48,7 @@ pub const GENERATED: &str = "generated";
 /// The part of a name that marks a scenario for long random runs.
 pub const EVERYTHING: &str = ":everything";
 
-/// The character between the name of a family and the features of one of its scenarios.
+/// The character between the name of a protocol and the features of one of its scenarios.
 pub const SEPARATOR: char = ':';
 
 /// The title of the section that lists the scenarios of random runs.
@@ -60,7 +60,7 @@ pub const SEED: &str = "seed=";
 /// The number of scenarios that [`Generated::walked`] returns.
 const WALKED: u64 = 48;
 
-/// The generated scenarios of one family.
+/// The generated scenarios of one protocol.
 #[derive(Clone)]
 pub struct Generated(Arc<Generator>);
 

@@ -10,8 +10,8 @@ use crate::atlas::only;
 pub struct Chart {
     /// The heading above the chart's grids.
     pub title: &'static str,
-    /// The name of the family, as in `check ask`.
-    pub family: &'static str,
+    /// The name of the protocol, as in `check ask`.
+    pub protocol: &'static str,
     /// The flags that all lines share.
     pub base: &'static str,
     /// The axes. Lines are their combinations.
@@ -32,8 +32,8 @@ pub struct Fault {
 /// One configuration of a chart with one fault.
 #[derive(Clone, Debug)]
 pub struct Row {
-    /// The name of the family, as in `check ask`.
-    pub family: &'static str,
+    /// The name of the protocol, as in `check ask`.
+    pub protocol: &'static str,
     /// The name of the fault.
     pub fault: &'static str,
     /// The values on all axes.
@@ -71,7 +71,7 @@ impl Chart {
         let base = self.base.split_whitespace().map(str::to_owned);
         let of_fault = only(fault.flags).into_iter().map(str::to_owned);
         let flags = base.chain(varied).chain(of_fault).collect();
-        Row { family: self.family, fault: fault.name, values, flags }
+        Row { protocol: self.protocol, fault: fault.name, values, flags }
     }
 }
 
@@ -79,6 +79,6 @@ impl Row {
     /// The key of the line in the record: its command line.
     #[must_use]
     pub fn name(&self) -> String {
-        format!("{} {}", self.family, self.flags.join(" "))
+        format!("{} {}", self.protocol, self.flags.join(" "))
     }
 }

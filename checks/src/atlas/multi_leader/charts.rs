@@ -44,7 +44,8 @@ fn travel() -> Axis {
 fn of_registers() -> Vec<Chart> {
     let rules = || convergent::spelling::REGISTER_RULES.iter().map(|(name, _)| *name);
     let reads_a_clock = |name: &&str| name.starts_with("wall") || name.starts_with("hybrid");
-    let chart = |title, base, axes, faults| Chart { title, family: CONVERGENT, base, axes, faults };
+    let chart =
+        |title, base, axes, faults| Chart { title, protocol: CONVERGENT, base, axes, faults };
     vec![
         chart(
             "registers",
@@ -78,7 +79,7 @@ fn of_other_data() -> [Chart; 2] {
         ["context", "never"],
     ];
     let faults = &[NOTHING, CRASH, LOST_DISK];
-    let chart = |title, base, axes| Chart { title, family: CONVERGENT, base, axes, faults };
+    let chart = |title, base, axes| Chart { title, protocol: CONVERGENT, base, axes, faults };
     [
         chart(
             "counters",
@@ -101,7 +102,7 @@ fn home_regions() -> Chart {
     use home_region::{Disaster, Homing, ReadRule};
     Chart {
         title: "home regions",
-        family: HOME_REGION,
+        protocol: HOME_REGION,
         // With possible suspicions: otherwise no region takes over.
         base: "--replicas 2 --writers 2",
         axes: vec![
@@ -120,7 +121,7 @@ fn locks() -> Chart {
     use locking::{Conflict, ReadRule};
     Chart {
         title: "locks",
-        family: LOCKING,
+        protocol: LOCKING,
         base: "--replicas 2 --writers 2 --network at-most-once --suspicions 0",
         axes: vec![
             Axis::every("conflict", Conflict::CHOICES),
@@ -136,7 +137,7 @@ fn locks_in_the_end() -> Chart {
     use locking::Conflict;
     Chart {
         title: "locks of one writer, in the end",
-        family: LOCKING,
+        protocol: LOCKING,
         base: "--replicas 2 --writers 1 --readers 0 --suspicions 0",
         axes: vec![Axis::every("conflict", Conflict::CHOICES), Axis::perhaps("lock-life", "1")],
         faults: &[NOTHING, TIME],
@@ -147,7 +148,7 @@ fn certificates() -> Chart {
     use certification::{Certificate, SnapshotRule};
     Chart {
         title: "certificates",
-        family: CERTIFICATION,
+        protocol: CERTIFICATION,
         base: TWO,
         axes: vec![
             Axis::every("certificate", Certificate::CHOICES),

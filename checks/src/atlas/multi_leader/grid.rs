@@ -8,7 +8,7 @@ use holdfast_models::consistency::Guarantee;
 
 use super::{Atlas, Chart, Fault, Mark, Marks, Row, charts};
 use crate::atlas::only;
-use crate::catalog::Family;
+use crate::catalog::AnyProtocol;
 
 const LEGEND: &str = "\
 .  kept in everything that was explored
@@ -22,13 +22,13 @@ Besides the fault of a grid, clients may retry, and a replica may be down from t
 
 /// All recorded lines as plain text.
 #[must_use]
-pub fn grid(families: &[Family], atlas: &Atlas) -> String {
+pub fn grid(protocols: &[AnyProtocol], atlas: &Atlas) -> String {
     let mut text = LEGEND.to_owned();
     for chart in charts() {
         let rows: Vec<_> = chart.all_rows().collect();
         let known: Vec<_> = rows.iter().filter_map(|row| atlas.0.get(&row.name())).collect();
         if !known.is_empty() {
-            let (kept, broken) = guarantees(families, &chart, &known);
+            let (kept, broken) = guarantees(protocols, &chart, &known);
             text.push_str(&legend(&chart, &kept, &broken));
             text.extend(chart.faults.iter().map(|fault| block(&chart, fault, &broken, atlas)));
         }
@@ -37,10 +37,14 @@ pub fn grid(families: &[Family], atlas: &Atlas) -> String {
 }
 
 /// The properties of a chart: those that hold in every line, and the others, which are its columns.
-fn guarantees(families: &[Family], chart: &Chart, known: &[&Marks]) -> (Vec<String>, Vec<String>) {
+fn guarantees(
+    protocols: &[AnyProtocol],
+    chart: &Chart,
+    known: &[&Marks],
+) -> (Vec<String>, Vec<String>) {
     let names: BTreeSet<_> = known.iter().flat_map(|marks| marks.0.keys().cloned()).collect();
     let mut names = Vec::from_iter(names);
-    names.sort_by_key(|name| place(families, chart.family, name));
+    names.sort_by_key(|name| place(protocols, chart.protocol, name));
     names.into_iter().partition(|name| {
         known.iter().filter_map(|marks| marks.0.get(name)).all(|mark| *mark == Mark::Holds)
     })
@@ -59,8 +63,8 @@ fn legend(chart: &Chart, kept: &[String], broken: &[String]) -> String {
 
 /// The order of properties: those of replicas first, then guarantees of clients from strong to
 /// weak.
-fn place(families: &[Family], family: &str, made: &str) -> (usize, usize) {
-    let own = families.iter().filter(|known| known.name == family);
+fn place(protocols: &[AnyProtocol], protocol: &str, made: &str) -> (usize, usize) {
+    let own = protocols.iter().filter(|known| known.name == protocol);
     let of_replicas = own.flat_map(|own| &own.properties).position(|one| one.name == made);
     let mut guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
     let of_clients = guarantees.position(|guarantee| guarantee.name() == made);
@@ -89,7 +93,7 @@ fn block(chart: &Chart, fault: &Fault, broken: &[String], atlas: &Atlas) -> Stri
     }
     let varied: Vec<_> = heads.iter().map(|it| format!("--{it} {}", it.to_uppercase())).collect();
     let words = [chart.base, &varied.join(" "), &only(fault.flags).join(" ")].join(" ");
-    let _ = writeln!(text, "check ask {} {words} --all", chart.family);
+    let _ = writeln!(text, "check ask {} {words} --all", chart.protocol);
     text
 }
 

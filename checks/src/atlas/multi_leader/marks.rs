@@ -80,15 +80,15 @@ impl fmt::Display for Mark {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::catalog::{families, family};
+    use crate::catalog::{find_protocol, protocols};
 
     /// A question stays unexplored after Ctrl-C.
     #[test]
     fn a_question_that_was_not_explored_is_undecided() {
-        let families = families();
-        let family = family(&families, "multi-leader").expect("it is in the catalogue");
-        let configuration = family.configured([("replicas", "2")]).expect("a valid setting");
-        let decision = Decision::about(family, &configuration, &["linearizable"]);
+        let protocols = protocols();
+        let protocol = find_protocol(&protocols, "multi-leader").expect("it is in the catalogue");
+        let configuration = protocol.configured([("replicas", "2")]).expect("a valid setting");
+        let decision = Decision::about(protocol, &configuration, &["linearizable"]);
         let Marks(marks) = Marks::new(&decision.expect("no limit names a replica"));
         assert_eq!(Vec::from_iter(marks), [("linearizable".to_owned(), Mark::Undecided)]);
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::{Marks, Row};
 use crate::atlas::graded;
-use crate::catalog::{Family, family};
+use crate::catalog::{AnyProtocol, find_protocol};
 use crate::error::Failure;
 use crate::explore::Resources;
 
@@ -14,16 +14,16 @@ use crate::explore::Resources;
 /// # Errors
 /// If a line's flags are invalid.
 pub fn survey(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     rows: &[Row],
     time: Duration,
     resources: Resources,
 ) -> Result<Vec<Marks>, Failure> {
     let mut marks = Vec::new();
-    for rows in rows.chunk_by(|one, other| one.family == other.family) {
-        let family = family(families, rows[0].family)?;
+    for rows in rows.chunk_by(|one, other| one.protocol == other.protocol) {
+        let protocol = find_protocol(protocols, rows[0].protocol)?;
         let questions: Vec<_> = rows.iter().map(|row| row.flags.clone()).collect();
-        marks.extend(graded(family, &questions, None, (time, &resources), Marks::new)?);
+        marks.extend(graded(protocol, &questions, None, (time, &resources), Marks::new)?);
     }
     Ok(marks)
 }

@@ -6,12 +6,12 @@ use std::path::Path;
 
 use holdfast_cluster_file::{ConfigError, Source};
 
-use crate::catalog::{Family, families, family};
+use crate::catalog::{AnyProtocol, find_protocol, protocols};
 use crate::error::Failure;
 use holdfast_text::unknown;
 
-/// The command line `words` with `--cluster FILE` after `ask` replaced by the family and its flags.
-/// Flags that follow take the place of the file's.
+/// The command line `words` with `--cluster FILE` after `ask` replaced by the protocol and its
+/// flags. Flags that follow take the place of the file's.
 ///
 /// # Errors
 /// If the file cannot be read, or nodes would refuse its structure or its policies.
@@ -29,33 +29,36 @@ pub(crate) fn spelt_out(mut words: Vec<OsString>) -> Result<Vec<OsString>, Failu
     let is_design = words[at] == "--design";
     words.drain(at..=at + 1);
     let given = flags(&words[ask..]);
-    let (family, mut settings) = if is_design {
-        design(&families(), &file.to_string_lossy())?
+    let (protocol, mut settings) = if is_design {
+        design(&protocols(), &file.to_string_lossy())?
     } else {
-        settings_of(&families(), Path::new(&file), &given)?
+        settings_of(&protocols(), Path::new(&file), &given)?
     };
     settings.retain(|(name, _)| given.iter().all(|(other, _)| other != name));
     let flags = settings.into_iter().flat_map(|(name, value)| [format!("--{name}"), value]);
     let flags = flags.chain(is_design.then(|| "--whole-row".to_owned()));
-    let read = std::iter::once(family.to_owned()).chain(flags).map(OsString::from);
+    let read = std::iter::once(protocol.to_owned()).chain(flags).map(OsString::from);
     words.splice(ask + 1..ask + 1, read.collect::<Vec<_>>());
     Ok(words)
 }
 
-/// The one design whose name begins with `word`, such as `semi-sync`, unless it names a family.
+/// The one design whose name begins with `word`, such as `semi-sync`, unless it names a protocol.
 fn abbreviated(word: &str) -> Option<&'static str> {
-    let families = families();
-    let designs = families.iter().flat_map(|it| &it.designs).map(|it| it.name);
+    let protocols = protocols();
+    let designs = protocols.iter().flat_map(|it| &it.designs).map(|it| it.name);
     let [only] = Vec::from_iter(designs.filter(|it| it.starts_with(word)))[..] else { return None };
-    (word.len() > 3 && family(&families, word).is_err()).then_some(only)
+    (word.len() > 3 && find_protocol(&protocols, word).is_err()).then_some(only)
 }
 
-fn design(families: &[Family], name: &str) -> Result<(&'static str, Settings), Failure> {
-    let all = || families.iter().flat_map(|of| of.designs.iter().map(|it| (of.name, it)));
-    let (family, design) = all()
+fn design(protocols: &[AnyProtocol], name: &str) -> Result<(&'static str, Settings), Failure> {
+    let all = || protocols.iter().flat_map(|of| of.designs.iter().map(|it| (of.name, it)));
+    let (protocol, design) = all()
         .find(|(_, it)| it.name == name.trim_start_matches("design-"))
         .ok_or_else(|| Failure::Usage(unknown("design", name, all().map(|(_, it)| it.name))))?;
-    Ok((family, design.settings.iter().map(|it| (it.flag.to_owned(), it.value.clone())).collect()))
+    Ok((
+        protocol,
+        design.settings.iter().map(|it| (it.flag.to_owned(), it.value.clone())).collect(),
+    ))
 }
 
 /// The flags among `words`, each with the word after it or the text behind its `=`.
@@ -71,24 +74,24 @@ fn flags(words: &[OsString]) -> Vec<(&str, &str)> {
 /// Settings by name with their values.
 pub(in crate::command) type Settings = Vec<(String, String)>;
 
-/// The family of the cluster file at `path`, and its settings. The flags in `instead` take the
+/// The protocol of the cluster file at `path`, and its settings. The flags in `instead` take the
 /// place of the file's.
 pub(in crate::command) fn settings_of(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     path: &Path,
     instead: &[(&str, &str)],
 ) -> Result<(&'static str, Settings), Failure> {
     let read = || -> Result<_, ConfigError> {
         let text = Source::load(path)?;
         let source = Source::new(path, &text);
-        for family in families {
-            if let Some(settings) = crate::cluster_file::settings(family, &source, instead)? {
+        for definition in protocols {
+            if let Some(settings) = crate::cluster_file::settings(definition, &source, instead)? {
                 let settings = settings.into_iter().map(|one| (one.flag.to_owned(), one.value));
-                return Ok((family.name, settings.collect()));
+                return Ok((definition.name, settings.collect()));
             }
         }
         let protocol = source.protocol()?;
-        let problem = match family(families, protocol.get_ref()) {
+        let problem = match find_protocol(protocols, protocol.get_ref()) {
             Ok(_) => format!("nodes run no protocol called \"{}\"", protocol.get_ref()),
             Err(unknown) => unknown.to_string(),
         };

@@ -6,7 +6,7 @@ use holdfast_scenarios::invariants::NO_ACKNOWLEDGED_WRITE_IS_LOST;
 use super::words::Words;
 use crate::ask::Subject;
 use crate::ask::guarantee::ClientGuarantee;
-use crate::catalog::{Configuration, Family};
+use crate::catalog::{AnyProtocol, Configuration};
 use crate::verdict::Statement;
 
 /// The read guarantees that clients rely on: they see their own writes, and reads are current.
@@ -28,10 +28,15 @@ pub(super) const DURABILITY: &str = NO_ACKNOWLEDGED_WRITE_IS_LOST.name;
 pub(super) const KEPT: &str = "no-acknowledged-update-is-lost";
 
 /// Whether the guarantee that `statement` makes is kept, as a sentence without its full stop.
-pub(super) fn says(words: &Words, of: &Family, statement: &Statement, is_kept: bool) -> String {
-    let family = of.name;
+pub(super) fn says(
+    words: &Words,
+    of: &AnyProtocol,
+    statement: &Statement,
+    is_kept: bool,
+) -> String {
+    let protocol = of.name;
     let guarantee =
-        ClientGuarantee::ALL.into_iter().find(|one| one.property(family) == statement.name);
+        ClientGuarantee::ALL.into_iter().find(|one| one.property(protocol) == statement.name);
     let guarantee = guarantee.or((statement.name == DURABILITY).then_some(ClientGuarantee::Kept));
     if let Some((product, guarantee)) = words.product.zip(guarantee) {
         let proviso =
@@ -41,7 +46,7 @@ pub(super) fn says(words: &Words, of: &Family, statement: &Statement, is_kept: b
     }
     let subject = &words.subject;
     // A lemma that holds does not show that the invariant does.
-    let is_lemma = NO_ACKNOWLEDGED_WRITE_IS_LOST.lemmas(family).next() == Some(statement.name);
+    let is_lemma = NO_ACKNOWLEDGED_WRITE_IS_LOST.lemmas(protocol).next() == Some(statement.name);
     let (kept, broken) = match statement.name {
         name if name == DURABILITY || is_lemma && (!is_kept || of.invariants.is_empty()) => {
             ("keeps every acknowledged write", "can lose acknowledged writes")

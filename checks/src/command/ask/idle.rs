@@ -10,7 +10,7 @@ use holdfast_cluster::designs::READ_BACK;
 
 use crate::ask::Attempt;
 use crate::catalog::Setting;
-use crate::catalog::{AnyScenario, Configuration, Family, program};
+use crate::catalog::{AnyProtocol, AnyScenario, Configuration, program};
 use crate::explore::{End, Exploration, SearchOptions, Sought, Supervisor};
 use holdfast_scenarios::decision::Decision;
 use holdfast_scenarios::decision::ways::violated;
@@ -43,14 +43,14 @@ const FAULTS: &[Fault] = &[
 /// The settings and faults that were chosen and made no difference in any scenario, each with a
 /// scenario where it does.
 pub(super) fn told(
-    family: &Family,
+    protocol: &AnyProtocol,
     configuration: &Configuration,
     decision: &Decision,
     memory: u64,
 ) -> Vec<(Setting, Option<String>)> {
-    let settings = idle_settings(family, configuration, decision, memory).into_iter();
+    let settings = idle_settings(protocol, configuration, decision, memory).into_iter();
     let idle = settings.chain(idle_faults(configuration, decision, memory));
-    idle.map(|setting| (setting.clone(), elsewhere(family, configuration, &setting))).collect()
+    idle.map(|setting| (setting.clone(), elsewhere(protocol, configuration, &setting))).collect()
 }
 
 /// The clock faults that were asked for, if the replicas serve a write and a read in the same way
@@ -74,13 +74,17 @@ pub(super) fn clock_faults(configuration: &Configuration) -> Vec<Setting> {
 }
 
 /// The scenario with `setting` that is most like `configuration` and violates something.
-fn elsewhere(family: &Family, configuration: &Configuration, setting: &Setting) -> Option<String> {
+fn elsewhere(
+    protocol: &AnyProtocol,
+    configuration: &Configuration,
+    setting: &Setting,
+) -> Option<String> {
     let chosen = configuration.settings();
     let differences = |entry: &AnyScenario| -> Vec<_> {
         entry.settings().iter().filter(|setting| !chosen.contains(setting)).cloned().collect()
     };
     let violates = |entry: &&AnyScenario| violated(entry).next().is_some();
-    let scenarios = family.entries().filter(|entry| entry.settings().contains(setting));
+    let scenarios = protocol.entries().filter(|entry| entry.settings().contains(setting));
     let nearest = scenarios.filter(violates).min_by_key(|entry| differences(entry).len())?;
     let with: Vec<_> = differences(nearest).iter().flat_map(Setting::words).collect();
     let with = if with.is_empty() { String::new() } else { format!(" with {}", with.join(" ")) };
@@ -122,7 +126,7 @@ fn in_any_scenario(decision: &Decision, differs: &dyn Fn(&Attempt, Duration) -> 
 /// The settings whose other values change no exhausted scenario of `decision`. The other values are
 /// the default and those that the table's scenarios use.
 fn idle_settings(
-    family: &Family,
+    protocol: &AnyProtocol,
     configuration: &Configuration,
     decision: &Decision,
     memory: u64,
@@ -138,7 +142,7 @@ fn idle_settings(
     };
     let mut idle = configuration.settings();
     idle.retain(|one| {
-        !SIZES.contains(&one.flag) && !acts(&alternatives(family, configuration, one))
+        !SIZES.contains(&one.flag) && !acts(&alternatives(protocol, configuration, one))
     });
     idle
 }
@@ -146,11 +150,11 @@ fn idle_settings(
 /// The configurations with another value of `setting`. Those that are invalid together with the
 /// other settings are left out.
 fn alternatives(
-    family: &Family,
+    protocol: &AnyProtocol,
     configuration: &Configuration,
     setting: &Setting,
 ) -> Vec<Configuration> {
-    let known = family.entries().flat_map(|entry| entry.settings());
+    let known = protocol.entries().flat_map(|entry| entry.settings());
     let values = known.filter(|known| known.flag == setting.flag).map(|known| &known.value);
     let values: BTreeSet<_> = values.filter(|value| **value != setting.value).collect();
     // A removed safeguard is compared with the intact protocol, not with another removed safeguard.

@@ -17,7 +17,7 @@ use super::Limits;
 use super::question::{Question, is_yes};
 use crate::ask::{Attempt, is_within, modifies};
 use crate::catalog::Setting;
-use crate::catalog::{AnyScenario, Configuration, Family, family, select};
+use crate::catalog::{AnyProtocol, AnyScenario, Configuration, find_protocol, select};
 use crate::error::Failure;
 use crate::explore::Resources;
 use crate::explore::{SearchOptions, Sought, Supervisor, interrupt};
@@ -79,7 +79,7 @@ pub enum Outcome {
 }
 
 pub(super) fn execute(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     flags: &ArgMatches,
     limits: Limits,
     out: &mut dyn Write,
@@ -89,9 +89,10 @@ pub(super) fn execute(
     let time = limits.time.unwrap_or(USUAL_TIME);
     let filter = flags.get_one::<String>(FILTER).map(String::as_str);
     let mut counts = [0; 7];
-    for entry in select(families, filter)? {
+    for entry in select(protocols, filter)? {
         let begun = std::time::Instant::now();
-        for (property, outcome) in judge(families, entry, flags.get_flag(STRICT), time, &resources)?
+        for (property, outcome) in
+            judge(protocols, entry, flags.get_flag(STRICT), time, &resources)?
         {
             counts[outcome as usize] += 1;
             let (tone, said) = match outcome {
@@ -132,13 +133,13 @@ pub(super) fn execute(
 /// # Errors
 /// If its settings are invalid.
 pub fn judge(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     entry: &AnyScenario,
     without_itself: bool,
     time: Duration,
     resources: &Resources,
 ) -> Result<Vec<(&'static str, Outcome)>, Failure> {
-    let family = family(families, entry.family)?;
+    let protocol = find_protocol(protocols, entry.protocol)?;
     let claims = entry.claims.iter().filter_map(|(statement, verdict)| match verdict {
         _ if statement.kind == Kind::Foundation => None,
         Verdict::Violated { .. } => Some((statement.name, true)),
@@ -146,7 +147,7 @@ pub fn judge(
         Verdict::Reached | Verdict::Unreachable => None,
     });
     let claims: Vec<_> = claims.collect();
-    let Some(configuration) = configuration(family, entry) else {
+    let Some(configuration) = configuration(protocol, entry) else {
         let violated = claims.into_iter().filter(|(_, is_violated)| *is_violated);
         return Ok(violated.map(|(name, _)| (name, Outcome::NoFlag)).collect());
     };
@@ -156,11 +157,11 @@ pub fn judge(
     let decide = |properties: &[&'static str]| {
         if without_itself {
             let mut decision =
-                Decision::except(family, &configuration, properties, Some(entry.name))?;
+                Decision::except(protocol, &configuration, properties, Some(entry.name))?;
             decision.run(time, resources);
-            return Ok(decision.citing(family, &configuration));
+            return Ok(decision.citing(protocol, &configuration));
         }
-        let question = Question::usual(family, properties, time, resources);
+        let question = Question::usual(protocol, properties, time, resources);
         question.decide(&configuration).map(|(decision, _)| decision)
     };
     let decision = decide(&names)?;
@@ -231,7 +232,7 @@ fn violated_invariants(
 ) -> Vec<&'static str> {
     let is_violated = |invariant: &&Invariant| {
         let mut lemmas = violated(entry).map(|(at, _)| entry.claims[at].0.name);
-        lemmas.any(|name| invariant.lemmas(entry.family).any(|it| it == name))
+        lemmas.any(|name| invariant.lemmas(entry.protocol).any(|it| it == name))
             && entry.with_invariant(invariant.name, false).is_some_and(|case| {
                 let supervisor = Supervisor::new(resources.memory);
                 case.cluster
@@ -297,14 +298,14 @@ pub(super) fn flags_of(entry: &AnyScenario) -> Vec<Setting> {
 
 /// The configuration with the [flags of](flags_of) `entry`. `None` if a setting has no name.
 pub(in super::super) fn configuration(
-    family: &Family,
+    protocol: &AnyProtocol,
     entry: &AnyScenario,
 ) -> Option<Configuration> {
     let said = Vec::from_iter(flags_of(entry).into_iter().map(|it| (it.flag, it.value)));
     let has_tokens = entry.clients.iter().all(|client| client.session == Session::WithToken);
     let with_tokens = said.iter().cloned().chain([("tokens", "true".to_owned())]);
-    // Only some families have clients with tokens.
-    let configuration = has_tokens.then(|| family.configured(with_tokens).ok()).flatten();
-    let configuration = configuration.or_else(|| family.configured(said).ok())?;
+    // Only some protocols have clients with tokens.
+    let configuration = has_tokens.then(|| protocol.configured(with_tokens).ok()).flatten();
+    let configuration = configuration.or_else(|| protocol.configured(said).ok())?;
     entry.put_as().starts_with(&format!("{configuration:?} ")).then_some(configuration)
 }

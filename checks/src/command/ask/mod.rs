@@ -27,7 +27,7 @@ use holdfast_scenarios::invariants::{Invariant, required};
 
 use super::Limits;
 use crate::ask::guarantee::{ClientGuarantee, is_about_lost_writes};
-use crate::catalog::{self, Configuration, Family, Setting, families};
+use crate::catalog::{self, AnyProtocol, Configuration, Setting, protocols};
 use crate::error::Failure;
 use crate::explore::{Resources, interrupt};
 use crate::filter::search;
@@ -63,24 +63,24 @@ const IN_STEPS: &str = "This is about reads and writes. Updates that read first,
 /// A configuration put together from flags.
 #[derive(Debug)]
 pub struct Ask {
-    /// The name of the family or product.
+    /// The name of the protocol or product.
     name: String,
     flags: ArgMatches,
     limits: Limits,
     options: Options,
 }
 
-/// Each family has its own flags, so the subcommands are built from the catalog.
+/// Each protocol has its own flags, so the subcommands are built from the catalog.
 impl Args for Ask {
     fn augment_args(command: Command) -> Command {
-        let of_families = families().into_iter().map(|family| {
-            let command = Command::new(family.name).visible_aliases(family.aliases.to_vec());
-            flags::of_family(family.definition, command)
-                .about(format!("Asks about {} replication", family.name))
+        let of_protocols = protocols().into_iter().map(|protocol| {
+            let command = Command::new(protocol.name).visible_aliases(protocol.aliases.to_vec());
+            flags::of_protocol(protocol.definition, command)
+                .about(format!("Asks about {} replication", protocol.name))
                 .after_help(JUDGED)
         });
         let is_own = catalog::is_own();
-        let command = command.subcommands(of_families.map(with_limits));
+        let command = command.subcommands(of_protocols.map(with_limits));
         #[cfg(feature = "databases")]
         let command = product::with_commands(command);
         command
@@ -94,10 +94,10 @@ impl Args for Ask {
 .arg(Arg::new("design").long("design").value_name("NAME").hide(is_own).help(
 "Asks about a row of the table of designs, such as semi-synchronous. You may add the flags of its protocol"))
             .subcommand_required(true)
-            // Unknown families are accepted here, so that the error can suggest known ones.
+            // Unknown protocols are accepted here, so that the error can suggest known ones.
             .allow_external_subcommands(true)
-            .subcommand_value_name("FAMILY")
-            .subcommand_help_heading("Families and products")
+            .subcommand_value_name("PROTOCOL")
+            .subcommand_help_heading("Protocols and products")
             .subcommand(judge::command())
             .subcommand(ways::command())
     }
@@ -117,10 +117,10 @@ impl FromArgMatches for Ask {
         let (is_page, is_product) = (false, false);
         let (limits, options) = if is_page || [judge::NAME, ways::NAME].contains(&name) {
             (Limits::from_arg_matches(flags)?, Options::default())
-        } else if catalog::family(&families(), name).is_ok() || is_product {
+        } else if catalog::find_protocol(&protocols(), name).is_ok() || is_product {
             (Limits::from_arg_matches(flags)?, Options::from_arg_matches(flags)?)
         } else {
-            // An unknown family has no flags; `execute` reports it.
+            // An unknown protocol has no flags; `execute` reports it.
             Default::default()
         };
         Ok(Self { name: name.to_owned(), flags: flags.clone(), limits, options })
@@ -134,35 +134,36 @@ impl FromArgMatches for Ask {
 
 impl Ask {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        let families = families();
+        let protocols = protocols();
         match self.name.as_str() {
-            judge::NAME => return judge::execute(&families, &self.flags, self.limits, out),
-            ways::NAME => return ways::execute(&families, out),
+            judge::NAME => return judge::execute(&protocols, &self.flags, self.limits, out),
+            ways::NAME => return ways::execute(&protocols, out),
             #[cfg(feature = "databases")]
-            name if product::is_command(name) => return self.about_product(&families, out),
+            name if product::is_command(name) => return self.about_product(&protocols, out),
             _ => interrupt::listen(),
         }
-        let family = known(&families, &self.name)?;
-        let configuration = flags::configuration(family, &self.flags)?;
-        self.answer(family, &configuration, (&Words::of_family(family.name), &[], None), out)
+        let protocol = known(&protocols, &self.name)?;
+        let configuration = flags::configuration(protocol, &self.flags)?;
+        self.answer(protocol, &configuration, (&Words::of_protocol(protocol.name), &[], None), out)
     }
 
     /// Decides the question, and prints the answer in `words`, with `notes`.
     fn answer(
         &self,
-        family: &Family,
+        protocol: &AnyProtocol,
         configuration: &Configuration,
         (words, notes, deployment): (&Words, &[String], Option<&dyn Deployment>),
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
-        let mut asked = self.asked(family, configuration, words.product.is_some())?;
-        let is_confirmed = self.confirms_writes((family, configuration), deployment, &asked);
+        let mut asked = self.asked(protocol, configuration, words.product.is_some())?;
+        let is_confirmed = self.confirms_writes((protocol, configuration), deployment, &asked);
         asked.extend(is_confirmed.then_some(DURABILITY));
         let (resources, begun) = (self.limits.of_a_question(), Instant::now());
-        let (decision, larger) = self.decide((family, configuration), words, &asked, &resources)?;
+        let (decision, larger) =
+            self.decide((protocol, configuration), words, &asked, &resources)?;
         let idle = match deployment {
             Some(_) => Vec::new(),
-            None => self.idle(family, configuration, (&decision, &asked)),
+            None => self.idle(protocol, configuration, (&decision, &asked)),
         };
         let is_kept_guarantee = |name: &&str| {
             (Guarantee::called(name).is_some() || *name == limits::DURABILITY)
@@ -181,7 +182,7 @@ impl Ask {
         let report = print::Report {
             decision: &decision,
             words,
-            family,
+            protocol,
             configuration,
             notes,
             deployment,
@@ -198,19 +199,19 @@ impl Ask {
     /// Runs the searches for the `asked` properties, and for the others that the output lists.
     fn decide(
         &self,
-        (family, configuration): (&Family, &Configuration),
+        (protocol, configuration): (&AnyProtocol, &Configuration),
         words: &Words,
         asked: &[&'static str],
         resources: &Resources,
     ) -> Result<(Decision, Option<Configuration>), Failure> {
         let mut judged = asked.to_vec();
         // No guarantee about a product's reads is kept if writes are lost.
-        let kept = ClientGuarantee::Kept.property(family.name);
+        let kept = ClientGuarantee::Kept.property(protocol.name);
         let is_about_reads = asked.iter().any(|name| Guarantee::called(name).is_some());
         if words.product.is_some() && is_about_reads && !judged.contains(&kept) {
             judged.push(kept);
         }
-        let mut others = properties(family);
+        let mut others = properties(protocol);
         others.retain(|it| self.options.is_about_everything() && !judged.contains(it));
         let time = self.limits.time.unwrap_or(USUAL_TIME);
         let question = Question {
@@ -219,7 +220,7 @@ impl Ask {
             only_small: self.options.only_small,
             whole_row: self.options.whole_row,
             has_limits: words.product.is_none(),
-            ..Question::usual(family, &judged, time, resources)
+            ..Question::usual(protocol, &judged, time, resources)
         };
         question.decide(configuration)
     }
@@ -228,13 +229,14 @@ impl Ask {
     /// product's own settings and faults were chosen to suit its lemma, but added flags may not.
     fn confirms_writes(
         &self,
-        (family, configuration): (&Family, &Configuration),
+        (protocol, configuration): (&AnyProtocol, &Configuration),
         deployment: Option<&dyn Deployment>,
         asked: &[&str],
     ) -> bool {
         let is_needed = match deployment {
             Some(it) => {
-                asked.contains(&ClientGuarantee::Kept.property(family.name)) && it.has_added_flags()
+                asked.contains(&ClientGuarantee::Kept.property(protocol.name))
+                    && it.has_added_flags()
             }
             None => {
                 let is_limited =
@@ -243,13 +245,13 @@ impl Ask {
                     || asked.iter().any(|it| is_about_lost_writes(it)) && is_limited()
             }
         };
-        is_needed && !family.invariants.is_empty() && !asked.contains(&DURABILITY)
+        is_needed && !protocol.invariants.is_empty() && !asked.contains(&DURABILITY)
     }
 
     /// The settings and faults that were chosen and have no effect.
     fn idle(
         &self,
-        family: &Family,
+        protocol: &AnyProtocol,
         configuration: &Configuration,
         (decision, asked): (&Decision, &[&str]),
     ) -> Vec<(Setting, Option<String>)> {
@@ -260,7 +262,8 @@ impl Ask {
         let is_kept = asked.iter().all(|name| is_yes(decision, name));
         let mut idle = Vec::new();
         if is_kept && is_explored && !self.options.only_small && !interrupt::is_raised() {
-            idle = idle::told(family, configuration, decision, self.limits.of_a_question().memory);
+            idle =
+                idle::told(protocol, configuration, decision, self.limits.of_a_question().memory);
         }
         let mut clocks = idle::clock_faults(configuration);
         clocks.retain(|fault| idle.iter().all(|(it, _)| it != fault));
@@ -287,31 +290,31 @@ impl Ask {
     /// The properties that the answer is about.
     fn asked(
         &self,
-        family: &Family,
+        protocol: &AnyProtocol,
         configuration: &Configuration,
         is_product: bool,
     ) -> Result<Vec<&'static str>, Failure> {
         if !self.options.properties.is_empty() {
             let own = |name: &String| match name.as_str() {
                 guarantee::KEPT | DURABILITY if is_product => {
-                    ClientGuarantee::Kept.property(family.name).to_owned()
+                    ClientGuarantee::Kept.property(protocol.name).to_owned()
                 }
                 _ => name.clone(),
             };
-            return wanted(family, &Vec::from_iter(self.options.properties.iter().map(own)));
+            return wanted(protocol, &Vec::from_iter(self.options.properties.iter().map(own)));
         }
         if is_product {
             return Ok(ClientGuarantee::ALL
-                .map(|guarantee| guarantee.property(family.name))
+                .map(|guarantee| guarantee.property(protocol.name))
                 .to_vec());
         }
         // The rules of a protocol from outside are all that is known of its guarantees.
         let mut asked = if catalog::is_own() {
-            family.properties.iter().map(|statement| statement.name).collect()
+            protocol.properties.iter().map(|statement| statement.name).collect()
         } else {
             guarantee::usual(configuration)
         };
-        for name in safeguards::broken(family, configuration) {
+        for name in safeguards::broken(protocol, configuration) {
             if !asked.contains(&name) {
                 asked.push(name);
             }
@@ -338,14 +341,14 @@ fn contradiction(theorem: &str) -> String {
     )
 }
 
-/// Looks up the family `name`. A subject such as "failover" has scenarios, but is not a family.
-fn known<'a>(families: &'a [Family], name: &str) -> Result<&'a Family, Failure> {
-    catalog::family(families, name).map_err(|unknown| {
+/// Looks up the protocol `name`. A subject such as "failover" has scenarios, but is not a protocol.
+fn known<'a>(protocols: &'a [AnyProtocol], name: &str) -> Result<&'a AnyProtocol, Failure> {
+    catalog::find_protocol(protocols, name).map_err(|unknown| {
         #[cfg(feature = "databases")]
         let products = product::instead_of(name);
         #[cfg(not(feature = "databases"))]
         let products = "";
-        let scenarios = match search(families, Some(name)) {
+        let scenarios = match search(protocols, Some(name)) {
             Ok(_) => format!("; scenarios about it: {} list \"{name}\"", catalog::program()),
             Err(_) => String::new(),
         };
@@ -353,9 +356,9 @@ fn known<'a>(families: &'a [Family], name: &str) -> Result<&'a Family, Failure> 
     })
 }
 
-/// The properties of `family` that `names` select.
-fn wanted(family: &Family, names: &[String]) -> Result<Vec<&'static str>, Failure> {
-    let mut known = properties(family);
-    known.extend((!family.designs.is_empty()).then_some(WRITABLE));
-    names.iter().map(|name| required(name, family.name, known.iter().copied())).collect()
+/// The properties of `protocol` that `names` select.
+fn wanted(protocol: &AnyProtocol, names: &[String]) -> Result<Vec<&'static str>, Failure> {
+    let mut known = properties(protocol);
+    known.extend((!protocol.designs.is_empty()).then_some(WRITABLE));
+    names.iter().map(|name| required(name, protocol.name, known.iter().copied())).collect()
 }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use holdfast_scenarios::decision::Decision;
 
 use crate::answer::{Answer, Evidence};
-use crate::catalog::{Configuration, Family};
+use crate::catalog::{AnyProtocol, Configuration};
 use crate::error::Failure;
 use crate::explore::Resources;
 
@@ -17,7 +17,7 @@ const MORE_TICKS: &str = "4";
 /// The properties to decide, and how.
 #[derive(Clone, Copy)]
 pub(super) struct Question<'a> {
-    pub(super) family: &'a Family,
+    pub(super) protocol: &'a AnyProtocol,
     pub(super) properties: &'a [&'static str],
     /// Further properties that the output lists. They get the time that is left.
     pub(super) others: &'a [&'static str],
@@ -34,14 +34,14 @@ pub(super) struct Question<'a> {
 impl<'a> Question<'a> {
     /// The question about `properties` of a protocol, without further options.
     pub(super) const fn usual(
-        family: &'a Family,
+        protocol: &'a AnyProtocol,
         properties: &'a [&'static str],
         time: Duration,
         resources: &'a Resources,
     ) -> Self {
         let (only_small, whole_row, has_limits) = (false, false, true);
         Self {
-            family,
+            protocol,
             properties,
             others: &[],
             first: None,
@@ -79,11 +79,11 @@ impl<'a> Question<'a> {
     }
 
     fn searched(&self, configuration: &Configuration) -> Result<Decision, Failure> {
-        let Self { family, properties, resources, .. } = *self;
+        let Self { protocol, properties, resources, .. } = *self;
         let mut decision = if self.only_small {
             self.small(configuration, &[properties, self.others].concat())?
         } else {
-            Decision::about(family, configuration, properties)?
+            Decision::about(protocol, configuration, properties)?
         };
         if self.whole_row {
             decision = decision.with_row(configuration)?;
@@ -91,17 +91,17 @@ impl<'a> Question<'a> {
         if let Some(first) = self.first.filter(|_| !self.only_small || self.others.is_empty()) {
             decision = decision.first(first);
         }
-        decision = decision.cross_checked(family, configuration, resources)?;
+        decision = decision.cross_checked(protocol, configuration, resources)?;
         if self.has_limits {
-            decision = decision.citing(family, configuration);
+            decision = decision.citing(protocol, configuration);
         }
         if self.has_limits && !self.only_small {
-            decision = decision.trying_cited(family, configuration)?;
+            decision = decision.trying_cited(protocol, configuration)?;
         }
         let begun = Instant::now();
         decision.run(self.time, resources);
         if !self.others.is_empty() && !self.only_small {
-            decision.widen(Decision::except(family, configuration, self.others, None)?);
+            decision.widen(Decision::except(protocol, configuration, self.others, None)?);
             decision.run(self.time.saturating_sub(begun.elapsed()), resources);
         }
         Ok(decision)
@@ -113,7 +113,7 @@ impl<'a> Question<'a> {
         configuration: &Configuration,
         properties: &[&'static str],
     ) -> Result<Decision, Failure> {
-        let invariants = self.family.invariants.iter().map(|it| it.name);
+        let invariants = self.protocol.invariants.iter().map(|it| it.name);
         let invariants = Vec::from_iter(invariants.filter(|it| properties.contains(it)));
         let scenarios =
             [configuration.small_scenarios()?, configuration.own_scenarios(&invariants)?];

@@ -37,7 +37,7 @@ pub(super) fn lasting_machines(configuration: &Configuration) -> Option<&'static
 /// A coordinator without a log remembers requests only in memory.
 pub(super) fn single_deliveries(configuration: &Configuration) -> Option<&'static str> {
     let is_tried = configuration.limits().iter().any(|it| it.flag == "network");
-    (configuration.family() == "leaderless" && !is_tried).then_some(
+    (configuration.protocol_name() == "leaderless" && !is_tried).then_some(
         "That assumes that no copy of a request reaches its coordinator after a restart. To try \
          such copies, add --network datagram.",
     )

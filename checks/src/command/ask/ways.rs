@@ -6,7 +6,7 @@ use std::io::Write;
 use clap::{Args, Command};
 
 use super::Limits;
-use crate::catalog::Family;
+use crate::catalog::AnyProtocol;
 use crate::error::Failure;
 use crate::verdict::Status;
 use holdfast_scenarios::decision::ways::write;
@@ -20,7 +20,7 @@ pub(super) fn command() -> Command {
     Limits::augment_args(Command::new(NAME)).about(about).hide(true)
 }
 
-pub(super) fn execute(families: &[Family], out: &mut dyn Write) -> Result<Status, Failure> {
-    write(families, out)?;
+pub(super) fn execute(protocols: &[AnyProtocol], out: &mut dyn Write) -> Result<Status, Failure> {
+    write(protocols, out)?;
     Ok(Status::Fine)
 }

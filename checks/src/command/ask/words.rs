@@ -55,9 +55,9 @@ pub(super) fn cause(violation: &Violation) -> Option<&str> {
 }
 
 impl Words {
-    /// The words for a configuration of the protocols called `family`.
-    pub(super) fn of_family(family: &str) -> Self {
-        let has_leader = family == "single-leader";
+    /// The words for a configuration of the protocols called `protocol`.
+    pub(super) fn of_protocol(protocol: &str) -> Self {
+        let has_leader = protocol == "single-leader";
         let follower = if has_leader { "follower" } else { "replica" };
         let first = has_leader.then(|| "leader".to_owned());
         let others = ('a'..='z').map(|letter| format!("{follower} {letter}"));
@@ -199,7 +199,7 @@ mod tests {
             replicas: vec!["primary".to_owned(), "standby a".to_owned()],
             leader: "primary".to_owned(),
             follower: "standby".to_owned(),
-            ..Words::of_family("single-leader")
+            ..Words::of_protocol("single-leader")
         };
         assert_eq!(
             words.told("Replica 0 hears from replica 1"),
@@ -209,7 +209,7 @@ mod tests {
             words.told("a replica that lacks them becomes leader"),
             "a standby that lacks them becomes primary"
         );
-        let family = Words::of_family("leaderless");
-        assert_eq!(family.told("Replica 2 answers"), "Replica c answers");
+        let protocol = Words::of_protocol("leaderless");
+        assert_eq!(protocol.told("Replica 2 answers"), "Replica c answers");
     }
 }

@@ -15,7 +15,7 @@ pub(super) fn costs(outcomes: &[&Outcome<'_>]) -> String {
             })
         });
         let settings = cell(&configuration(entry.settings()));
-        [entry.family.to_owned(), settings, write, read, format!("`{}`", entry.name)]
+        [entry.protocol.to_owned(), settings, write, read, format!("`{}`", entry.name)]
     });
     let heads = ["protocol", "configuration", "write", "read", "scenario"];
     let legend = "Each cost has three numbers: the message delays until the client has its answer / the messages between replicas / \

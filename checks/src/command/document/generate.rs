@@ -12,7 +12,7 @@ use super::mapped::{ATLAS, atlas};
 use super::measured::{MEASURED, measured};
 use super::specification::{declared, specified};
 use super::tables::{answers, diagram, steps};
-use crate::catalog::{Family, entries, find};
+use crate::catalog::{AnyProtocol, entries, find};
 use crate::command::CommandLine;
 use crate::command::explain::introduce;
 use crate::error::Failure;
@@ -58,19 +58,19 @@ impl Generator {
     /// Chooses the generator that a section's opening marker names, and checks its arguments.
     pub(super) fn parse(
         root: &Path,
-        families: &[Family],
+        protocols: &[AnyProtocol],
         name: &str,
         arguments: &[String],
     ) -> Result<Self, Failure> {
         let scenarios = || -> Result<Vec<_>, Failure> {
-            arguments.iter().map(|name| Ok(find(families, name)?.name)).collect()
+            arguments.iter().map(|name| Ok(find(protocols, name)?.name)).collect()
         };
         let of_designs = |form: fn(&[&Outcome<'_>]) -> String| {
-            let names = entries(families).filter(|it| it.section == DESIGNS).map(|it| it.name);
+            let names = entries(protocols).filter(|it| it.section == DESIGNS).map(|it| it.name);
             Self::Table(form, names.collect())
         };
         match (name, arguments) {
-            ("explained", [scenario]) => Ok(Self::Explained(find(families, scenario)?.name)),
+            ("explained", [scenario]) => Ok(Self::Explained(find(protocols, scenario)?.name)),
             ("answers", [_, ..]) => Ok(Self::Table(answers, scenarios()?)),
             ("designs", []) => Ok(of_designs(designs::table)),
             ("designs", [part]) if part == "settings" => Ok(of_designs(designs::settings)),
@@ -78,14 +78,14 @@ impl Generator {
             ("designs", [part]) if part == "diagrams" => Ok(of_designs(designs::diagrams)),
             ("costs", [_, ..]) => Ok(Self::Table(costs, scenarios()?)),
             ("counterexample" | "steps", [scenario, property]) => {
-                let entry = find(families, scenario)?;
+                let entry = find(protocols, scenario)?;
                 let form = if name == "steps" { steps } else { diagram };
                 Ok(Self::Counterexample(form, entry.name, entry.property(property)?))
             }
             (MEASURED, []) => measured(root).map(Self::Known),
-            (ATLAS, [family]) => atlas(root, families, family)?
+            (ATLAS, [definition]) => atlas(root, protocols, definition)?
                 .map(Self::Known)
-                .ok_or_else(|| Failure::Usage(format!("{family} has no atlas"))),
+                .ok_or_else(|| Failure::Usage(format!("{definition} has no atlas"))),
             ("staleness", []) => Ok(Self::Known(match Staleness::read(root)? {
                 Some(counts) => staleness::markdown(&counts),
                 None => "Nothing was counted.\n".to_owned(),

@@ -7,14 +7,14 @@ use clap::ValueEnum;
 
 use super::pages;
 use crate::atlas::{leaderless, multi_leader};
-use crate::catalog::{Family, families};
+use crate::catalog::{AnyProtocol, protocols};
 use crate::error::Failure;
 use crate::files;
 
 /// The name of the section that `check atlas --write` updates.
 pub(super) const ATLAS: &str = "atlas";
 
-/// The families that have an atlas.
+/// The protocols that have an atlas.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Mapped {
     /// Varies n, w and r, read repair, the versioning rule and the faults.
@@ -24,19 +24,27 @@ pub(crate) enum Mapped {
 }
 
 impl Mapped {
-    /// Formats the recorded atlas of this family as grids.
-    pub(crate) fn recorded(self, root: &Path, families: &[Family]) -> Result<String, Failure> {
+    /// Formats the recorded atlas of this protocol as grids.
+    pub(crate) fn recorded(
+        self,
+        root: &Path,
+        protocols: &[AnyProtocol],
+    ) -> Result<String, Failure> {
         Ok(match self {
             Self::Leaderless => leaderless::grid(&leaderless::Atlas::read(root)?),
-            Self::MultiLeader => multi_leader::grid(families, &multi_leader::Atlas::read(root)?),
+            Self::MultiLeader => multi_leader::grid(protocols, &multi_leader::Atlas::read(root)?),
         })
     }
 }
 
-/// The text of the section with the recorded atlas of the family `of`, if it has one.
-pub(super) fn atlas(root: &Path, families: &[Family], of: &str) -> Result<Option<String>, Failure> {
-    let Ok(family) = Mapped::from_str(of, false) else { return Ok(None) };
-    Ok(Some(format!("```text\n{}```\n", family.recorded(root, families)?)))
+/// The text of the section with the recorded atlas of the protocol `of`, if it has one.
+pub(super) fn atlas(
+    root: &Path,
+    protocols: &[AnyProtocol],
+    of: &str,
+) -> Result<Option<String>, Failure> {
+    let Ok(protocol) = Mapped::from_str(of, false) else { return Ok(None) };
+    Ok(Some(format!("```text\n{}```\n", protocol.recorded(root, protocols)?)))
 }
 
 /// Updates the atlases in the documents. Returns the files that changed.
@@ -44,13 +52,13 @@ pub(super) fn atlas(root: &Path, families: &[Family], of: &str) -> Result<Option
 /// # Errors
 /// If a file cannot be read, parsed or written.
 pub(crate) fn record_atlases(root: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let families = families();
+    let protocols = protocols();
     let mut written = Vec::new();
     for page in pages(root)? {
         let mut sections = Vec::new();
         for section in page.sections() {
             let new = match (section.name.as_str(), &section.arguments[..]) {
-                (ATLAS, [family]) => atlas(root, &families, family)?,
+                (ATLAS, [protocol]) => atlas(root, &protocols, protocol)?,
                 (_, _) => None,
             };
             sections.push(new.unwrap_or_else(|| section.body.clone()));

@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use holdfast_cluster::Tier;
 
-use crate::catalog::{AnyScenario, Family, entries, families};
+use crate::catalog::{AnyProtocol, AnyScenario, entries, protocols};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;
@@ -58,13 +58,15 @@ pub struct Document {
 impl Document {
     pub(crate) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let root = self.root.map_or_else(nearest_root, Ok)?;
-        let families = families();
-        let pages = Pages::read(&root, &families)?;
+        let protocols = protocols();
+        let pages = Pages::read(&root, &protocols)?;
         let mut records = Records::read(&root)?;
-        let (mut fresh, known): (Vec<_>, Vec<_>) =
-            pages.scenarios(&families).into_iter().partition(|entry| self.tier.include(entry.tier));
+        let (mut fresh, known): (Vec<_>, Vec<_>) = pages
+            .scenarios(&protocols)
+            .into_iter()
+            .partition(|entry| self.tier.include(entry.tier));
         // Every thorough scenario is recorded, even if no page shows it.
-        let thorough = entries(&families).filter(|entry| entry.tier == Tier::Thorough);
+        let thorough = entries(&protocols).filter(|entry| entry.tier == Tier::Thorough);
         for entry in thorough.filter(|entry| self.tier.include(entry.tier)) {
             if !fresh.iter().any(|known| known.name == entry.name) {
                 fresh.push(entry);
@@ -95,7 +97,7 @@ impl Document {
         outcomes.extend(
             known.into_iter().map(|entry| records.outcome(entry)).collect::<Result<Vec<_>, _>>()?,
         );
-        let stale = pages.stale(&families, outcomes);
+        let stale = pages.stale(&protocols, outcomes);
         if self.write {
             if stale_records > 0 {
                 records.write(&root)?;
@@ -144,11 +146,11 @@ impl Pages {
     ///
     /// # Errors
     /// If there is no page, a page cannot be read, or a marker is invalid.
-    pub fn read(root: &Path, families: &[Family]) -> Result<Self, Failure> {
+    pub fn read(root: &Path, protocols: &[AnyProtocol]) -> Result<Self, Failure> {
         let pages = pages(root)?;
         let generators = |page: &Page| {
             let parse = |section: &Section| {
-                Generator::parse(root, families, &section.name, &section.arguments)
+                Generator::parse(root, protocols, &section.name, &section.arguments)
                     .map_err(|why| page.complaint(section.line, &why.to_string()))
             };
             page.sections().map(parse).collect()
@@ -165,17 +167,17 @@ impl Pages {
 
     /// The scenarios whose results the sections show, in the order of the catalog.
     #[must_use]
-    pub fn scenarios<'a>(&self, families: &'a [Family]) -> Vec<&'a AnyScenario> {
+    pub fn scenarios<'a>(&self, protocols: &'a [AnyProtocol]) -> Vec<&'a AnyScenario> {
         let needed: BTreeSet<_> =
             self.sections.iter().flatten().flat_map(|section| section.needs()).collect();
-        entries(families).filter(|entry| needed.contains(entry.name)).collect()
+        entries(protocols).filter(|entry| needed.contains(entry.name)).collect()
     }
 
     /// Regenerates all sections from `outcomes`, and returns the pages that would change.
     #[must_use]
-    pub fn stale(&self, families: &[Family], mut outcomes: Vec<Outcome<'_>>) -> Vec<Stale> {
+    pub fn stale(&self, protocols: &[AnyProtocol], mut outcomes: Vec<Outcome<'_>>) -> Vec<Stale> {
         // Sort by the catalog, so that the text does not depend on which search finished first.
-        let places: BTreeMap<_, _> = entries(families).map(|entry| entry.name).zip(0..).collect();
+        let places: BTreeMap<_, _> = entries(protocols).map(|entry| entry.name).zip(0..).collect();
         outcomes.sort_by_key(|outcome| places.get(outcome.entry.name));
         let stale = |(page, generators): (&Page, &Vec<Generator>)| {
             let written: Vec<_> = generators

@@ -9,7 +9,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use crate::catalog::Setting;
-use crate::catalog::families;
+use crate::catalog::protocols;
 use crate::command::faults::nearby::{Broken, Nearby};
 use crate::command::faults::package::Mutant;
 use crate::command::simulate::scenarios;
@@ -26,7 +26,7 @@ const STEPS: u16 = 100;
 /// The configurations of the scenarios, with the properties that hold in them without a mutant.
 pub(super) struct Questions {
     folder: PathBuf,
-    /// For each family with its flags, the properties that random walks do not violate. They are
+    /// For each protocol with its flags, the properties that random walks do not violate. They are
     /// computed on first use.
     known: BTreeMap<Vec<String>, Option<Vec<&'static str>>>,
     nearby: Vec<Nearby>,
@@ -60,7 +60,7 @@ impl Place {
 /// Prints the first violation in a variation that is not `known`, as a [`Place`] and as a scenario
 /// called `name`.
 pub(super) fn seek(name: &str, known: &[Place], out: &mut dyn Write) -> Result<(), Failure> {
-    for (configuration, nearby) in Nearby::each(&families())?.iter().enumerate() {
+    for (configuration, nearby) in Nearby::each(&protocols())?.iter().enumerate() {
         let here = known.iter().filter(|place| place.configuration == configuration);
         let mut known: Vec<_> =
             here.map(|place| (place.scenario, place.property.clone())).collect();
@@ -81,13 +81,13 @@ pub(super) fn seek(name: &str, known: &[Place], out: &mut dyn Write) -> Result<(
 
 impl Questions {
     pub(super) fn new(folder: &Path) -> Result<Self, Failure> {
-        let families = families();
-        let entries = families.iter().flat_map(|family| family.entries());
+        let protocols = protocols();
+        let entries = protocols.iter().flat_map(|protocol| protocol.entries());
         let asked = entries.map(|entry| {
             let flags = entry.settings().iter().flat_map(Setting::words);
-            (std::iter::once(entry.family.to_owned()).chain(flags).collect(), None)
+            (std::iter::once(entry.protocol.to_owned()).chain(flags).collect(), None)
         });
-        let (known, nearby) = (asked.collect(), Nearby::each(&families)?);
+        let (known, nearby) = (asked.collect(), Nearby::each(&protocols)?);
         Ok(Self { folder: folder.to_owned(), known, nearby, violated: Vec::new() })
     }
 
@@ -158,7 +158,7 @@ impl Questions {
 
 /// The properties that random walks through the clusters of a configuration do not violate.
 fn kept_without_a_fault(words: &[String]) -> Result<Vec<&'static str>, String> {
-    let scenarios = scenarios(&families(), words).map_err(|failure| failure.to_string())?;
+    let scenarios = scenarios(&protocols(), words).map_err(|failure| failure.to_string())?;
     let gait = Gait { steps: STEPS.into(), seed: 0, threads: cores() as u64 };
     let walks = walk_each(&scenarios, gait, WALKS, |_| true, EVERYWHERE);
     let judged = scenarios.iter().flat_map(|scenario| scenario.statements());

@@ -16,7 +16,7 @@ use super::scripts::{anywhere, twice};
 use crate::ask::Attempt;
 use crate::ask::Way;
 use crate::catalog::Setting;
-use crate::catalog::{AnyScenario, Configuration, Family};
+use crate::catalog::{AnyProtocol, AnyScenario, Configuration};
 use crate::command::Limits;
 use crate::command::saved::Saved;
 use crate::error::Failure;
@@ -78,16 +78,16 @@ pub(super) struct Broken {
 
 impl Nearby {
     /// Builds the variations for each configuration that a scenario uses.
-    pub(super) fn each(families: &[Family]) -> Result<Vec<Self>, Failure> {
+    pub(super) fn each(protocols: &[AnyProtocol]) -> Result<Vec<Self>, Failure> {
         let (mut found, mut larger) = (Vec::new(), Vec::new());
-        for family in families {
+        for protocol in protocols {
             let mut alike: BTreeMap<Vec<String>, Vec<&AnyScenario>> = BTreeMap::new();
-            for entry in family.entries() {
+            for entry in protocol.entries() {
                 let words = entry.settings().iter().flat_map(Setting::words).collect();
                 alike.entry(words).or_default().push(entry);
             }
             for entries in alike.values() {
-                let nearby = Self::new(family, entries)?;
+                let nearby = Self::new(protocol, entries)?;
                 larger.extend(nearby.with_one_more_replica(entries));
                 found.push(nearby);
             }
@@ -97,7 +97,7 @@ impl Nearby {
     }
 
     /// Builds the variations of `entries`, which share a configuration.
-    fn new(family: &Family, entries: &[&AnyScenario]) -> Result<Self, Failure> {
+    fn new(protocol: &AnyProtocol, entries: &[&AnyScenario]) -> Result<Self, Failure> {
         // Whatever a scenario is about, timers repeat messages and machines crash.
         let usual = FaultBudget { repeats: 1, unclean_crashes: 1, ..FaultBudget::NONE };
         let mut faults =
@@ -105,7 +105,7 @@ impl Nearby {
         let settings = entries.iter().take(1).flat_map(|entry| entry.settings());
         let settings = settings.map(|Setting { flag, value }| (*flag, value.clone()));
         let allowed = ASKED_FOR.map(|(flag, count)| (flag, count(&mut faults).to_string()));
-        let configuration = family.configured(settings.chain(allowed))?;
+        let configuration = protocol.configured(settings.chain(allowed))?;
         let mut scenarios = configuration.tried(&ways(entries, near(entries, faults)))?;
         let lossy = configuration.with("retries", &FaultBudget::UNLIMITED.to_string());
         scenarios.extend(lossy.and_then(|lossy| lossy.tried(&losses(entries))).unwrap_or_default());
@@ -294,12 +294,12 @@ mod tests {
     use super::*;
     use holdfast_contract::vocabulary::ReplicaId;
 
-    use crate::catalog::families;
+    use crate::catalog::protocols;
 
     #[test]
     fn each_world_has_one_more_kind_of_fault_than_a_scenario_or_other_clients() {
-        let families = families();
-        let entries: Vec<_> = families.iter().take(1).flat_map(Family::entries).collect();
+        let protocols = protocols();
+        let entries: Vec<_> = protocols.iter().take(1).flat_map(AnyProtocol::entries).collect();
         let known = entries
             .iter()
             .fold(FaultBudget::NONE, |all, entry| all.or(entry.environment.faults.at_most(1)));
@@ -327,8 +327,8 @@ mod tests {
 
     #[test]
     fn two_leaders_in_turn_have_updates_and_cannot_hear_each_other() {
-        let families = families();
-        let entries: Vec<_> = families.iter().take(1).flat_map(Family::entries).collect();
+        let protocols = protocols();
+        let entries: Vec<_> = protocols.iter().take(1).flat_map(AnyProtocol::entries).collect();
         let (_, environment, clients) = two_leaders(&entries).expect("clients write");
         assert!(environment.cut.contain(ReplicaId(0), ReplicaId(1)));
         assert_eq!(clients.len(), 3);

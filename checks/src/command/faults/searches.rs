@@ -9,7 +9,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::package::Mutant;
-use crate::catalog::{AnyScenario, families, find, program};
+use crate::catalog::{AnyScenario, find, program, protocols};
 use crate::command::Limits;
 use crate::explore::{End, Supervisor};
 use crate::explore::{cores, on_threads, on_threads_with};
@@ -39,10 +39,10 @@ enum Outcome {
 
 /// Makes this process a worker that runs searches.
 pub(super) fn work(out: &mut dyn Write) -> Result<(), String> {
-    let families = families();
+    let protocols = protocols();
     let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
     serve(out, |Search { scenario, limit }| {
-        let entry = find(&families, &scenario).map_err(|failure| failure.to_string())?;
+        let entry = find(&protocols, &scenario).map_err(|failure| failure.to_string())?;
         Ok(outcome(entry, &supervisor, limit))
     })
 }
@@ -95,7 +95,7 @@ impl<'a> Searches<'a> {
                 program()
             ))
         };
-        let names = Vec::from_iter(families().iter().flat_map(bounded::quick_scenarios));
+        let names = Vec::from_iter(protocols().iter().flat_map(bounded::quick_scenarios));
         searches.all = on_threads_with(&names, cores(), || searches.worker(correct), measured)
             .into_iter()
             .collect::<Result<_, _>>()?;

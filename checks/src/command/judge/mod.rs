@@ -16,7 +16,7 @@ use holdfast_judge::judgement::{Evidence, Judgement, Verdict};
 use super::ask::cluster::settings_of;
 use super::saved::Saved;
 use super::{Limits, calls};
-use crate::catalog::{families, is_own};
+use crate::catalog::{is_own, protocols};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files::invalid;
@@ -87,10 +87,10 @@ fn save(
     let clients = |skipped| requests::clients(&history, evidence, skipped).map_err(wrong);
     // A write and a read often are enough.
     let clients = [clients(evidence.operations.len().saturating_sub(2))?, clients(0)?];
-    let families = families();
-    let (policies, faults) = (settings_of(&families, &run.cluster, &[])?, run.faults()?);
+    let protocols = protocols();
+    let (policies, faults) = (settings_of(&protocols, &run.cluster, &[])?, run.faults()?);
     interrupt::listen();
-    let broken = Broken { families: &families, policies, faults, guarantee, clients };
+    let broken = Broken { protocols: &protocols, policies, faults, guarantee, clients };
     let resources = Limits::default().of_a_question();
     let saved = Saved::new(name, &broken.configuration([0; 3])?);
     let found = broken.nearest(histories.time(), &resources)?.and_then(|(case, trace)| {

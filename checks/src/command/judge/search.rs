@@ -7,7 +7,7 @@ use holdfast_cluster::consistency::Guarantee;
 
 use super::run::Faults;
 use crate::ask::Attempt;
-use crate::catalog::{self, Configuration, Family};
+use crate::catalog::{self, AnyProtocol, Configuration};
 use crate::command::ask::cluster::Settings;
 use crate::error::Failure;
 use crate::explore::Resources;
@@ -30,8 +30,8 @@ const THREADS: u64 = 4;
 
 /// A guarantee that a run has broken.
 pub(super) struct Broken<'a> {
-    pub(super) families: &'a [Family],
-    /// The name of the family, and the settings of its configuration.
+    pub(super) protocols: &'a [AnyProtocol],
+    /// The name of the protocol, and the settings of its configuration.
     pub(super) policies: (&'static str, Settings),
     pub(super) faults: Faults,
     pub(super) guarantee: Guarantee,
@@ -43,9 +43,9 @@ pub(super) struct Broken<'a> {
 impl Broken<'_> {
     /// The run's configuration, with its faults capped at `most`.
     pub(super) fn configuration(&self, most: [u64; 3]) -> Result<Configuration, Failure> {
-        let (family, settings) = &self.policies;
+        let (protocol, settings) = &self.policies;
         let settings = settings.iter().cloned().chain(self.faults.limits(most));
-        catalog::family(self.families, family)?.configured(settings)
+        catalog::find_protocol(self.protocols, protocol)?.configured(settings)
     }
 
     /// A violation in a scenario with few faults, and that scenario.

@@ -13,7 +13,7 @@ use holdfast_prove::induction::{Answer, Obligation, POSSIBLE};
 use holdfast_prove::theorem::{Proof, Theorem};
 
 use super::Limits;
-use crate::catalog::{AnyScenario, Family, families, program};
+use crate::catalog::{AnyProtocol, AnyScenario, program, protocols};
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::report::{Fitted, Tone, styled, width, wrap_whole};
@@ -62,36 +62,38 @@ fn tried(theorem: &'static Theorem, threads: usize) -> Tried {
     Tried { proof, took: begun.elapsed() }
 }
 
-fn theorems(families: &[Family]) -> Vec<&'static Theorem> {
-    families.iter().flat_map(|family| family.theorems.iter().copied()).collect()
+fn theorems(protocols: &[AnyProtocol]) -> Vec<&'static Theorem> {
+    protocols.iter().flat_map(|protocol| protocol.theorems.iter().copied()).collect()
 }
 
-/// The family of the protocol that a theorem is about.
-fn family_of<'a>(families: &'a [Family], theorem: &Theorem) -> Option<&'a Family> {
-    families.iter().find(|family| family.theorems.iter().any(|of| of.name == theorem.name))
+/// The protocol of the protocol that a theorem is about.
+fn protocol_of<'a>(protocols: &'a [AnyProtocol], theorem: &Theorem) -> Option<&'a AnyProtocol> {
+    protocols.iter().find(|protocol| protocol.theorems.iter().any(|of| of.name == theorem.name))
 }
 
 impl Prove {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let out = &mut Fitted::new(out, stdout().is_terminal());
-        let families = families();
+        let protocols = protocols();
         let threads = self.limits.of_a_question().threads;
-        let all = theorems(&families);
+        let all = theorems(&protocols);
         if let Some(folder) = &self.smtlib {
             return write_smtlib(&all, folder, out);
         }
-        let Some(name) = &self.theorem else { return prove_all(&families, self.all, threads, out) };
+        let Some(name) = &self.theorem else {
+            return prove_all(&protocols, self.all, threads, out);
+        };
         let theorem = *all.iter().find(|theorem| theorem.name == name).ok_or_else(|| {
             Failure::Usage(unknown("theorem", name, all.iter().map(|theorem| theorem.name)))
         })?;
         let Some(safeguard) = &self.without else {
             let tried =
-                if self.tries { trial::try_it(&families, theorem, out)? } else { Status::Fine };
+                if self.tries { trial::try_it(&protocols, theorem, out)? } else { Status::Fine };
             if self.all {
                 writeln!(out, "{}", theorem.notation())?;
             }
             let proved = explain(theorem, self.all, threads, out)?;
-            write_untied(&families, &[theorem], out)?;
+            write_untied(&protocols, &[theorem], out)?;
             return Ok(if tried == Status::Fine { proved } else { tried });
         };
         if !theorem.safeguards().contains(&&**safeguard) {
@@ -108,19 +110,20 @@ impl Prove {
             return Ok(Status::Differs);
         };
         broken([&found], self.all, out)?;
-        self.reachable(&families, theorem, safeguard, out)
+        self.reachable(&protocols, theorem, safeguard, out)
     }
 
     /// Prints the counterexample of a scenario without `safeguard`, which shows that the real code
     /// needs the safeguard too.
     fn reachable(
         &self,
-        families: &[Family],
+        protocols: &[AnyProtocol],
         theorem: &Theorem,
         safeguard: &str,
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
-        let mut entries = family_of(families, theorem).into_iter().flat_map(Family::entries);
+        let mut entries =
+            protocol_of(protocols, theorem).into_iter().flat_map(AnyProtocol::entries);
         // An assumption about the environment cannot be switched off in the protocol, so its
         // scenario is found by name.
         let lacks_it = |entry: &&AnyScenario| {
@@ -150,12 +153,12 @@ fn write_smtlib(all: &[&Theorem], folder: &Path, out: &mut dyn Write) -> Result<
 }
 
 fn prove_all(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     shows_all: bool,
     threads: usize,
     out: &mut dyn Write,
 ) -> Result<Status, Failure> {
-    let (begun, all) = (Instant::now(), &theorems(families));
+    let (begun, all) = (Instant::now(), &theorems(protocols));
     let mut status = Status::Fine;
     for theorem in all {
         let tried = tried(theorem, threads);
@@ -178,7 +181,7 @@ fn prove_all(
         Status::Truncated | Status::Differs | Status::Panicked => "Not everything is proved",
     };
     writeln!(out, "\n{said} ({}).", seconds(begun.elapsed()))?;
-    write_untied(families, all, out)?;
+    write_untied(protocols, all, out)?;
     writeln!(out)?;
     if let Some(theorem) = all.first() {
         let check = program();
@@ -188,12 +191,13 @@ fn prove_all(
 }
 
 fn write_untied(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     theorems: &[&Theorem],
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
-    let untied =
-        families.iter().flat_map(|family| crate::run::stages::theorems::untied(family, theorems));
+    let untied = protocols
+        .iter()
+        .flat_map(|protocol| crate::run::stages::theorems::untied(protocol, theorems));
     if let Some(said) = not_tied(untied) {
         writeln!(out, "{}", styled(Tone::Open, &said))?;
     }

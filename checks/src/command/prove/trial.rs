@@ -7,8 +7,8 @@ use std::io::Write;
 use crate::statements::{Fate, Trial};
 use holdfast_prove::theorem::Theorem;
 
-use super::family_of;
-use crate::catalog::Family;
+use super::protocol_of;
+use crate::catalog::AnyProtocol;
 use crate::error::Failure;
 use crate::report::{Tone, steps_to, styled, width, wrap_whole};
 use crate::verdict::Status;
@@ -19,11 +19,11 @@ const MOST_STATES: usize = 5_000;
 
 /// Tries the statements of `theorem`. Returns whether none is refuted.
 pub(super) fn try_it(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     theorem: &Theorem,
     out: &mut dyn Write,
 ) -> Result<Status, Failure> {
-    let tried = family_of(families, theorem)
+    let tried = protocol_of(protocols, theorem)
         .and_then(|of| crate::statements::tried(of, theorem, MOST_STATES));
     let Some(Trial { explored, statements }) = tried else {
         let said = format!(

@@ -15,7 +15,7 @@ use holdfast_judge::seen::{self, Violated};
 
 use super::Limits;
 use super::explain::introduce;
-use crate::catalog::{AnyScenario, families, family, find, has_nodes, program};
+use crate::catalog::{AnyScenario, find, find_protocol, has_nodes, program, protocols};
 use crate::directions::{directions, is_numbered_by_clocks};
 use crate::error::Failure;
 use crate::explore::AnyCluster;
@@ -57,17 +57,17 @@ pub struct Reenact {
 
 impl Reenact {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
-        let families = families();
+        let protocols = protocols();
         #[cfg(feature = "databases")]
         if !crate::catalog::is_own()
-            && let Some(status) = self.on_servers(&families, out)?
+            && let Some(status) = self.on_servers(&protocols, out)?
         {
             return Ok(status);
         }
         let named = (self.scenario.as_str(), self.property.first().map(String::as_str));
-        let (scenario, property) = super::explain::meant(&families, named, &self.limits)?;
-        let entry = find(&families, &scenario)?;
-        let family = family(&families, entry.family)?;
+        let (scenario, property) = super::explain::meant(&protocols, named, &self.limits)?;
+        let entry = find(&protocols, &scenario)?;
+        let protocol = find_protocol(&protocols, entry.protocol)?;
         let property = property.map_or(Ok(known_for(entry)), |it| entry.property(it))?;
         interrupt::listen();
         let reordered = as_on_nodes(entry);
@@ -88,7 +88,7 @@ impl Reenact {
             let said = format!("{}: {finding}, so there is nothing to reenact", statement.name);
             return Err(Failure::Usage(said));
         };
-        let told = directions(family, entry, &trace.story, &acts).map_err(|reasons| {
+        let told = directions(protocol, entry, &trace.story, &acts).map_err(|reasons| {
             Failure::Usage(format!("nodes cannot reproduce this: {}", reasons.join("; ")))
         })?;
         let told = format!("# {} reenact {} {}\n{told}", program(), entry.name, statement.name);
@@ -172,7 +172,7 @@ fn as_on_nodes(entry: &AnyScenario) -> Option<AnyScenario> {
     let AnyCluster(cluster) = &entry.cluster;
     let last = cluster.replicas().last()?.0;
     let loses_a_machine = entry.environment.faults.permanent_crashes > 0;
-    let place = |client: u8, at| match (entry.family, at) {
+    let place = |client: u8, at| match (entry.protocol, at) {
         // A tie between versions goes to the higher client, and nodes number theirs by replica.
         ("leaderless", At::Any) => At::Replica(client.min(last)),
         // A home's answer to a forwarded write arrives together with that write.

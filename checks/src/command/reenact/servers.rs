@@ -7,7 +7,7 @@ use holdfast_databases::products::{ClientGuarantee, find};
 use holdfast_databases::servers::{Search, Wanted, observe, reenact};
 
 use super::Reenact;
-use crate::catalog::{Family, program};
+use crate::catalog::{AnyProtocol, program};
 use crate::error::Failure;
 use crate::verdict::Status;
 
@@ -15,11 +15,11 @@ impl Reenact {
     /// Reenacts on the servers of a database. `None` if the arguments name none.
     pub(super) fn on_servers(
         &self,
-        families: &[Family],
+        protocols: &[AnyProtocol],
         out: &mut dyn Write,
     ) -> Result<Option<Status>, Failure> {
         let resources = self.limits.of_a_question();
-        let search = Search { families, resources: &resources, time: self.limits.time };
+        let search = Search { protocols, resources: &resources, time: self.limits.time };
         if self.scenario == observe::NAME {
             return observe::execute(self.rounds, &search, out).map(Some);
         }

@@ -7,7 +7,7 @@ use clap::ValueEnum;
 use serde_json::Value;
 
 use super::Run;
-use crate::catalog::{AnyScenario, Family};
+use crate::catalog::{AnyProtocol, AnyScenario};
 use crate::change::{Locator, Sources};
 use crate::command::saved;
 use crate::error::Failure;
@@ -36,7 +36,7 @@ impl Run {
     pub(super) fn report(
         &self,
         results: &Findings<'_>,
-        (families, sources, earlier): (&[Family], Option<&Sources>, Option<Value>),
+        (protocols, sources, earlier): (&[AnyProtocol], Option<&Sources>, Option<Value>),
         begun: Instant,
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
@@ -46,7 +46,7 @@ impl Run {
             && results.single_replica.is_empty();
         let usual = if is_one { Format::Table } else { Format::Summary };
         let format = if self.all { Format::Table } else { self.format.unwrap_or(usual) };
-        let locator = sources.map(|sources| Locator::new(sources, families));
+        let locator = sources.map(|sources| Locator::new(sources, protocols));
         let locator: &dyn Locate = locator.as_ref().map_or(&(), |it| it);
         let is_markdown = format == Format::Markdown;
         let since =
@@ -75,7 +75,7 @@ impl Run {
         } else {
             let resources = self.limits.of_a_question();
             let row = |(entry, judged): (&AnyScenario, &Judged)| {
-                saved::of_generated(families, entry, judged, &resources)
+                saved::of_generated(protocols, entry, judged, &resources)
             };
             write_results(
                 results,

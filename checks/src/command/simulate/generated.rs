@@ -8,7 +8,7 @@ use holdfast_scenarios::catalog::runs::RandomRuns;
 use holdfast_scenarios::generated::random::Options;
 
 use super::Simulate;
-use crate::catalog::{Family, family, is_own};
+use crate::catalog::{AnyProtocol, find_protocol, is_own};
 use crate::change::{Locator, Sources};
 use crate::command::{Limits, saved};
 use crate::error::Failure;
@@ -31,13 +31,14 @@ const BATCH: usize = 8;
 /// The number of failed seeds that are listed for each property.
 const LISTED: usize = 8;
 
-/// The families with these `names`, or all, as far as they have random runs.
+/// The protocols with these `names`, or all, as far as they have random runs.
 pub(super) fn chosen<'a>(
-    families: &'a [Family],
+    protocols: &'a [AnyProtocol],
     names: &[String],
-) -> Result<Vec<(&'a Family, RandomRuns)>, Failure> {
-    let named = names.iter().map(|name| family(families, name)).collect::<Result<Vec<_>, _>>()?;
-    let mut chosen = if named.is_empty() { families.iter().collect() } else { named };
+) -> Result<Vec<(&'a AnyProtocol, RandomRuns)>, Failure> {
+    let named =
+        names.iter().map(|name| find_protocol(protocols, name)).collect::<Result<Vec<_>, _>>()?;
+    let mut chosen = if named.is_empty() { protocols.iter().collect() } else { named };
     chosen.retain(|it| is_own() || it.generated().is_some());
     let chosen: Vec<_> =
         chosen.into_iter().filter_map(|it| Some((it, RandomRuns::of(it)?))).collect();
@@ -56,8 +57,8 @@ pub(super) fn chosen<'a>(
 impl Simulate {
     pub(super) fn take_runs(
         &self,
-        families: &[Family],
-        chosen: &[(&Family, RandomRuns)],
+        protocols: &[AnyProtocol],
+        chosen: &[(&AnyProtocol, RandomRuns)],
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let tried = self.tried(chosen)?;
@@ -66,7 +67,7 @@ impl Simulate {
         let violation = differences.iter().find_map(|it| Some((it.entry, it.judged?)));
         if let Some(name) = self.save.as_ref().filter(|_| status != Status::Panicked) {
             let resources = Limits::default().of_a_question();
-            let scenario = violation.and_then(|it| saved::named(name, families, it, &resources));
+            let scenario = violation.and_then(|it| saved::named(name, protocols, it, &resources));
             let none =
                 || Failure::Usage("no violation found, so there is nothing to save".to_owned());
             writeln!(out, "{}", scenario.ok_or_else(none)?)?;
@@ -74,7 +75,7 @@ impl Simulate {
         }
         if let Some(gravest) = differences.first() {
             let sources = Sources::nearest().ok();
-            let locator = sources.as_ref().map(|sources| Locator::new(sources, families));
+            let locator = sources.as_ref().map(|sources| Locator::new(sources, protocols));
             let locator: &dyn Locate = locator.as_ref().map_or(&(), |it| it);
             writeln!(out, "✗ {}.", gravest.gravity.heading())?;
             in_full(gravest, 0, &Remarks { locator, row: &|_| None }, width(), out)?;
@@ -86,7 +87,7 @@ impl Simulate {
         }
     }
 
-    fn tried(&self, chosen: &[(&Family, RandomRuns)]) -> Result<Vec<RandomResult>, Failure> {
+    fn tried(&self, chosen: &[(&AnyProtocol, RandomRuns)]) -> Result<Vec<RandomResult>, Failure> {
         let properties: Vec<_> = self.property.iter().map(String::as_str).collect();
         let generated = || chosen.iter().filter_map(|(it, _)| it.generated());
         let is_checked = |name: &str| chosen.iter().any(|(_, runs)| runs.checks(name));
@@ -106,7 +107,7 @@ impl Simulate {
         let threads = self.threads.map_or_else(cores, usize::from);
         let mut all: Vec<_> = chosen
             .iter()
-            .map(|(family, runs)| Runs::of((family, runs), options, threads))
+            .map(|(protocol, runs)| Runs::of((protocol, runs), options, threads))
             .collect();
         interrupt::listen();
         // Each run leaks its scripts, which take a few kilobytes.
@@ -128,7 +129,7 @@ impl Simulate {
 }
 
 fn summarise(tried: &[RandomResult], out: &mut dyn Write) -> Result<(), Failure> {
-    for RandomResult { family, failed_seeds, .. } in tried {
+    for RandomResult { protocol, failed_seeds, .. } in tried {
         for (property, seeds) in failed_seeds {
             let listed: Vec<_> = seeds.iter().take(LISTED).map(u64::to_string).collect();
             let more = if seeds.len() > LISTED {
@@ -136,7 +137,7 @@ fn summarise(tried: &[RandomResult], out: &mut dyn Write) -> Result<(), Failure>
             } else {
                 String::new()
             };
-            writeln!(out, "{property} violated  {family}:seed={}{more}", listed.join(", "))?;
+            writeln!(out, "{property} violated  {protocol}:seed={}{more}", listed.join(", "))?;
         }
     }
     let sum = |of: fn(&RandomResult) -> usize| tried.iter().map(of).sum::<usize>();

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use super::{designs, escaped, scenario, tone, whole};
-use crate::catalog::{AnyScenario, families};
+use crate::catalog::{AnyScenario, protocols};
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::filter::meant;
@@ -109,8 +109,8 @@ fn overview(said: &str, rows: &[Row<'_>]) -> String {
          placeholder=\"Search: stale read, postgresql, lease\" aria-label=\"Search\">\
          <select id=\"family\" aria-label=\"Protocol\"><option value=\"\">All protocols</option>",
     );
-    for family in rows.chunk_by(|one, other| one.entry.family == other.entry.family) {
-        out += &format!("<option>{}</option>", escaped(family[0].entry.family));
+    for protocol in rows.chunk_by(|one, other| one.entry.protocol == other.entry.protocol) {
+        out += &format!("<option>{}</option>", escaped(protocol[0].entry.protocol));
     }
     out.push_str(
         "</select><select id=\"result\" aria-label=\"Result\"><option value=\"\">All results</option>\
@@ -121,7 +121,7 @@ fn overview(said: &str, rows: &[Row<'_>]) -> String {
     );
     out.push_str(if rows.iter().any(|row| !row.states.is_empty()) { "States" } else { "" });
     out.push_str("</th></tr></thead>\n<tbody>\n");
-    let meant = meant(&families());
+    let meant = meant(&protocols());
     let mut sentences = BTreeMap::new();
     for one in rows {
         out += &row(one, meant.get(one.entry.name).map_or(&[][..], Vec::as_slice));
@@ -143,7 +143,7 @@ fn row(
     let tone = tone(*finding);
     let result = if *differs { "differs" } else { tone };
     format!(
-        "<tr data-family=\"{family}\" data-result=\"{result}\" data-names=\"{}\" data-terms=\"{}\" data-sources=\"{}\"><td><a href=\"{page}\">{}</a>\
+        "<tr data-family=\"{protocol}\" data-result=\"{result}\" data-names=\"{}\" data-terms=\"{}\" data-sources=\"{}\"><td><a href=\"{page}\">{}</a>\
          <br><code class=\"faint\">{name}</code></td><td><code>{}</code> \
          <span class=\"{tone}\">{}</span></td><td class=\"number\">{}</td></tr>\n",
         escaped(&entry.terms().collect::<Vec<_>>().join("|")),
@@ -153,7 +153,7 @@ fn row(
         escaped(statement.name),
         finding,
         states,
-        family = escaped(entry.family),
+        protocol = escaped(entry.protocol),
         name = escaped(entry.name),
         page = escaped(page),
     )

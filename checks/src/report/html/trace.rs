@@ -72,7 +72,7 @@ impl Exhibit {
             ("Faults, at most", faults(&entry.environment)),
             ("Network", network(entry.environment.network).to_owned()),
             ("Clients", clients(entry.clients).join(". ")),
-            ("Protocol", format!("{}: {}", entry.family, entry.section)),
+            ("Protocol", format!("{}: {}", entry.protocol, entry.section)),
         ]);
         let violated = findings.first().filter(|it| it.finding.is_violation());
         let command = violated.and_then(|it| reenacting(entry, property, it.trace.as_ref()?));

@@ -5,7 +5,7 @@ use holdfast_cluster::designs::TRIALS;
 
 use super::escaped;
 use crate::catalog::variant::Variant;
-use crate::catalog::{Choice, Family};
+use crate::catalog::{AnyProtocol, Choice};
 use crate::designs::{COLUMNS, Row, latency};
 use crate::error::Failure;
 use crate::report::designs::milliseconds;
@@ -21,11 +21,11 @@ type Field<'a> = (&'a str, &'a str);
 
 /// The rows of the table below `origin`, for the `fields` of an address.
 pub(crate) fn opened(
-    family: &Family,
+    protocol: &AnyProtocol,
     origin: &Row,
     fields: &[Field<'_>],
 ) -> Result<String, Failure> {
-    let usual = Variant::new(family, &origin.design, std::iter::empty())?;
+    let usual = Variant::new(protocol, &origin.design, std::iter::empty())?;
     let wide = |content: String| {
         let columns = COLUMNS.len() + 2;
         format!("<tr class=\"opened\"><td colspan=\"{columns}\"><div>{content}</div></td></tr>\n")
@@ -43,7 +43,7 @@ pub(crate) fn opened(
 /// The variant that has the values of all `fields`, with as few changes as possible. A setting may
 /// follow others, as w follows n, so one change can make another necessary.
 fn with<'a>(mut variant: Variant<'a>, fields: &[Field<'_>]) -> Result<Variant<'a>, Failure> {
-    let Variant { family, origin, .. } = variant;
+    let Variant { protocol, origin, .. } = variant;
     let mut open = Vec::from_iter(fields.iter().filter(|(_, text)| !text.trim().is_empty()));
     let (mut changes, choices) = (Vec::new(), variant.configuration.choices());
     if let Some((name, _)) = fields.iter().find(|(name, _)| value(&choices, name).is_none()) {
@@ -60,7 +60,7 @@ fn with<'a>(mut variant: Variant<'a>, fields: &[Field<'_>]) -> Result<Variant<'a
             }
             return Ok(variant);
         }
-        variant = Variant::new(family, origin, changes.iter().map(String::as_str))?;
+        variant = Variant::new(protocol, origin, changes.iter().map(String::as_str))?;
     }
 }
 

@@ -12,7 +12,7 @@ use holdfast_cluster::designs::{PARTLY_WRITABLE, TRIALS, WRITABLE};
 
 use super::exploring::observed;
 use crate::catalog::variant::Variant;
-use crate::catalog::{AnyScenario, Family, is_own};
+use crate::catalog::{AnyProtocol, AnyScenario, is_own};
 use crate::designs::{Answer, COLUMNS, Cell, Column, Designs, Row, Tried};
 use crate::error::Failure;
 use crate::explore::Cause;
@@ -28,18 +28,19 @@ const PATIENCE: Duration = Duration::from_secs(20);
 const WORKLOADS: &str = "some requests";
 
 impl Designs {
-    /// The rows of a user's `families`.
+    /// The rows of a user's `protocols`.
     pub(crate) fn searched<'a>(
-        families: impl IntoIterator<Item = &'a Family>,
+        protocols: impl IntoIterator<Item = &'a AnyProtocol>,
         limits: &Limits,
         observer: &mut dyn Observer,
     ) -> Result<Self, Failure> {
-        let designs = families.into_iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
-        let row = |(family, design)| {
-            let variant = Variant::new(family, design, std::iter::empty())?;
+        let designs =
+            protocols.into_iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
+        let row = |(protocol, design)| {
+            let variant = Variant::new(protocol, design, std::iter::empty())?;
             let (cells, searched): (_, Vec<_>) =
                 COLUMNS.iter().map(|column| search(&variant, column, limits, observer)).unzip();
-            let row = Row::new((family.name, design), cells, &variant.trial(&TRIALS[0]));
+            let row = Row::new((protocol.name, design), cells, &variant.trial(&TRIALS[0]));
             Ok(Row { searched: searched.concat(), workloads: workloads::counted(&variant), ..row })
         };
         designs.map(row).collect::<Result<_, _>>().map(Self)
@@ -167,12 +168,12 @@ const fn is_basis(judged: &Judged) -> bool {
 /// `design-majority+ack=async`. Without a `property`, it is the row's first cell.
 /// It comes with its searches, of which a built-in row needs none.
 pub(crate) fn cell(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     (name, property): (&str, Option<&str>),
     limits: &Limits,
     observer: &mut dyn Observer,
 ) -> Result<Option<(Cell, Vec<Outcome<'static>>)>, Failure> {
-    let Some((variant, "")) = Variant::named(families, name).transpose()? else { return Ok(None) };
+    let Some((variant, "")) = Variant::named(protocols, name).transpose()? else { return Ok(None) };
     let Some(column) = COLUMNS.iter().find(|it| property.is_none_or(|own| own == it.property))
     else {
         let columns = COLUMNS.map(|it| it.property).join(", ");

@@ -12,7 +12,7 @@ use crate::verdict::Status;
 /// One run of one protocol.
 #[derive(Clone, Debug)]
 pub(crate) struct BacklogResult {
-    pub(crate) family: &'static str,
+    pub(crate) protocol: &'static str,
     /// The number of requests that succeeded, unless the run failed.
     pub(crate) answers: Result<usize, BacklogFailure>,
 }
@@ -35,21 +35,22 @@ impl BacklogResult {
         let Err(BacklogFailure { backlog, what, trace, .. }) = &self.answers else {
             return Vec::new();
         };
-        [&[format!("{} fails with a backlog of {backlog}. {what}.", self.family)], &trace[..]]
+        [&[format!("{} fails with a backlog of {backlog}. {what}.", self.protocol)], &trace[..]]
             .concat()
     }
 }
 
 pub(crate) fn run(plan: &Plan<'_>) -> Vec<BacklogResult> {
-    let mut families = plan.whole();
-    families.retain(|family| plan.options.partition.is_none_or(|it| it.has(family.name)));
+    let mut protocols = plan.whole();
+    protocols.retain(|protocol| plan.options.partition.is_none_or(|it| it.has(protocol.name)));
     let runs =
-        Vec::from_iter(families.iter().flat_map(|family| Backlog::ALL.map(|it| (family, it))));
+        Vec::from_iter(protocols.iter().flat_map(|protocol| Backlog::ALL.map(|it| (protocol, it))));
     let advance = counting("", runs.len());
-    let results = on_threads(&runs, plan.threads(), |(family, backlog)| {
-        let answers = family.generated().filter(|_| !interrupt::is_raised())?.backlog(*backlog)?;
+    let results = on_threads(&runs, plan.threads(), |(protocol, backlog)| {
+        let answers =
+            protocol.generated().filter(|_| !interrupt::is_raised())?.backlog(*backlog)?;
         advance();
-        Some(BacklogResult { family: family.name, answers })
+        Some(BacklogResult { protocol: protocol.name, answers })
     });
     results.into_iter().flatten().collect()
 }

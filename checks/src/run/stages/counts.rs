@@ -44,7 +44,7 @@ type Numbers = BTreeMap<String, usize>;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Counts {
     recorded: BTreeMap<String, Count>,
-    /// By family and tier, such as `leaderless:pairs`: the covered combinations, and those with
+    /// By protocol and tier, such as `leaderless:pairs`: the covered combinations, and those with
     /// each feature.
     plans: BTreeMap<String, (usize, Numbers)>,
     /// The states of each replica in this run.
@@ -237,7 +237,7 @@ impl Counts {
 }
 
 fn plan_name(survey: &GeneratedResult) -> String {
-    format!("{}{SEPARATOR}{}", survey.family, survey.combinations())
+    format!("{}{SEPARATOR}{}", survey.protocol, survey.combinations())
 }
 
 fn is_plan(name: &str) -> bool {
@@ -258,12 +258,12 @@ fn most_multiplied<'a>(before: &Numbers, now: &'a Numbers) -> Option<(&'a str, S
 #[cfg(all(test, feature = "single-leader"))]
 mod tests {
     use super::*;
-    use crate::catalog::{families, find};
+    use crate::catalog::{find, protocols};
 
     #[test]
     fn an_explosion_names_the_states_before_and_the_replica_and_message_that_multiplied() {
-        let families = families();
-        let entry = find(&families, "asynchronous-failover").expect("the table has it");
+        let protocols = protocols();
+        let entry = find(&protocols, "asynchronous-failover").expect("the table has it");
         let mut counts = Counts::parse(&format!(
             "{HEAD}{}\t40000\tappend 10\tnot appended 9000\tstates of replica 0 900\tstates of replica 1 20\n",
             entry.name

@@ -2,7 +2,7 @@
 
 use holdfast_cluster::Tier;
 
-use crate::catalog::Family;
+use crate::catalog::AnyProtocol;
 use crate::explore::interrupt;
 use crate::outcome::Outcome;
 use crate::run::findings::Findings;
@@ -33,18 +33,22 @@ pub(in crate::run) fn run<'a>(
     if options.since.is_none() && !interrupt::is_raised() {
         results.generated.iter_mut().for_each(|it| it.losses = scenarios.counts.losses(it));
     }
-    for family in plan.delivering() {
-        results.gaps.extend(plan.deliveries.gaps(family, &complete_stages(family, results)));
+    for protocol in plan.delivering() {
+        results.gaps.extend(plan.deliveries.gaps(protocol, &complete_stages(protocol, results)));
         results.excused.extend(
-            family.omissions.never_delivered.iter().map(|(it, _)| format!("{}: {it}", family.name)),
+            protocol
+                .omissions
+                .never_delivered
+                .iter()
+                .map(|(it, _)| format!("{}: {it}", protocol.name)),
         );
     }
 }
 
-/// The stages of `family` that have explored every state of every scenario. Only these can show
+/// The stages of `protocol` that have explored every state of every scenario. Only these can show
 /// that something is never delivered.
-fn complete_stages(family: &Family, results: &Findings<'_>) -> Vec<Deliverer> {
-    let is_own = |it: &&Outcome<'_>| it.entry.family == family.name;
+fn complete_stages(protocol: &AnyProtocol, results: &Findings<'_>) -> Vec<Deliverer> {
+    let is_own = |it: &&Outcome<'_>| it.entry.protocol == protocol.name;
     let has_ended = |it: &Outcome<'_>| {
         it.judgement.truncated().is_none() && it.judgement.status() != Status::Panicked
     };
@@ -53,12 +57,12 @@ fn complete_stages(family: &Family, results: &Findings<'_>) -> Vec<Deliverer> {
     if results
         .single_replica
         .iter()
-        .any(|it| it.family == family.name && it.status() == Status::Fine)
+        .any(|it| it.protocol == protocol.name && it.status() == Status::Fine)
     {
         complete.push(Deliverer::SingleReplica);
     }
     let generated = results.generated.iter().flat_map(|it| &it.failed);
-    let quick = family.entries().filter(|it| it.tier == Tier::Quick).count();
+    let quick = protocol.entries().filter(|it| it.tier == Tier::Quick).count();
     if results.scenarios.iter().filter(is_own).count() >= quick.max(1)
         && results.scenarios.iter().chain(generated).filter(is_own).all(has_ended)
     {

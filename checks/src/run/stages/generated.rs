@@ -10,7 +10,7 @@ use holdfast_scenarios::generated::{Coverage, Generated, Plan, SEPARATOR};
 use serde::Serialize;
 
 use super::bounded;
-use crate::catalog::{AnyScenario, Family};
+use crate::catalog::{AnyProtocol, AnyScenario};
 use crate::explore::Storage;
 use crate::explore::on_threads;
 use crate::outcome::Outcome;
@@ -21,10 +21,10 @@ use crate::run::exploring::Exploring;
 use crate::run::plan;
 use crate::verdict::Status;
 
-/// The results of the generated scenarios of one family and tier.
+/// The results of the generated scenarios of one protocol and tier.
 #[derive(Clone, Debug)]
 pub(crate) struct GeneratedResult {
-    pub(crate) family: &'static str,
+    pub(crate) protocol: &'static str,
     pub(crate) tier: Tier,
     pub(crate) coverage: Coverage,
     pub(crate) scenarios: usize,
@@ -53,14 +53,14 @@ pub(crate) struct Loss {
     pub(crate) now: usize,
 }
 
-/// The number of losses of one family that a summary lists.
+/// The number of losses of one protocol that a summary lists.
 const MOST_LOSSES: usize = 6;
 
 impl GeneratedResult {
     /// A survey before its first scenario.
-    pub(crate) fn new(family: &'static str, tier: Tier, most_states: Option<usize>) -> Self {
+    pub(crate) fn new(protocol: &'static str, tier: Tier, most_states: Option<usize>) -> Self {
         Self {
-            family,
+            protocol,
             tier,
             coverage: Coverage::default(),
             scenarios: 0,
@@ -91,10 +91,10 @@ impl GeneratedResult {
         let mut listed: Vec<_> = self.losses.iter().take(MOST_LOSSES).map(told).collect();
         let others = self.losses.len() - listed.len();
         listed.extend((others > 0).then(|| format!("and {others} more")));
-        let (family, combinations) = (self.family, self.combinations());
+        let (protocol, combinations) = (self.protocol, self.combinations());
         (!listed.is_empty()).then(|| {
             format!(
-                "The generated scenarios of {family} cover fewer {combinations} with {}.",
+                "The generated scenarios of {protocol} cover fewer {combinations} with {}.",
                 listed.join(", ")
             )
         })
@@ -103,11 +103,11 @@ impl GeneratedResult {
     /// Names the features that never took effect, if there are any, and where to help them.
     pub(crate) fn never_acting(&self, locator: &dyn Locate) -> Option<String> {
         let features = Some(self.coverage.never_acting.join(", ")).filter(|it| !it.is_empty())?;
-        let place = locator.function(self.family, "family", "repertoire");
+        let place = locator.function(self.protocol, "definition", "repertoire");
         Some(format!(
             "These features had no effect in any generated scenario of {}: {features}. List the \
              features that each of them depends on in the `needs` of the protocol's repertoire{}.",
-            self.family,
+            self.protocol,
             place.map(|it| format!(", at {it}")).unwrap_or_default()
         ))
     }
@@ -127,7 +127,7 @@ const BATCH: usize = 4_096;
 /// and without this limit the few scenarios that it misjudges take longer than all others together.
 const MOST_THOROUGH_STATES: usize = 200_000;
 
-/// The number of broken guarantees of one family for which a smaller scenario is sought.
+/// The number of broken guarantees of one protocol for which a smaller scenario is sought.
 const SHRUNK: usize = 3;
 
 /// Explores the generated scenarios of the plan, tier by tier.
@@ -149,17 +149,19 @@ pub(crate) fn run(plan: &plan::Plan<'_>) -> Vec<GeneratedResult> {
     all
 }
 
-/// Explores the generated scenarios of `families` in `tier`, or those in `partition`. With
+/// Explores the generated scenarios of `protocols` in `tier`, or those in `partition`. With
 /// `fail_fast`, none is begun after a serious failure.
 fn survey(
-    families: &[&Family],
+    protocols: &[&AnyProtocol],
     tier: Tier,
     partition: Option<Partition>,
     exploring: &Exploring<'_>,
 ) -> Vec<GeneratedResult> {
     let limits = exploring.limits;
-    let generated: Vec<_> =
-        families.iter().filter_map(|family| Some((family.name, family.generated()?))).collect();
+    let generated: Vec<_> = protocols
+        .iter()
+        .filter_map(|protocol| Some((protocol.name, protocol.generated()?)))
+        .collect();
     let advance = counting("planning", generated.len());
     let plans = on_threads(&generated, limits.of_a_question().threads, |(_, generated)| {
         let begun = Instant::now();
@@ -168,9 +170,9 @@ fn survey(
         (plan, begun.elapsed())
     });
     let mut surveys = Vec::new();
-    for ((family, generated), (plan, planning)) in generated.iter().zip(plans) {
+    for ((protocol, generated), (plan, planning)) in generated.iter().zip(plans) {
         let most_states = (tier == Tier::Thorough).then_some(MOST_THOROUGH_STATES);
-        let mut survey = explore_all((family, tier), &plan, partition, most_states, exploring);
+        let mut survey = explore_all((protocol, tier), &plan, partition, most_states, exploring);
         survey.time += planning;
         shrink(&mut survey.failed, generated, exploring);
         let is_over = exploring.is_over(&survey.failed);
@@ -185,13 +187,13 @@ fn survey(
 /// Explores the scenarios of `plan`. One with over `most_states` states is dropped, unless it has
 /// failed by then.
 fn explore_all(
-    (family, tier): (&'static str, Tier),
+    (protocol, tier): (&'static str, Tier),
     plan: &Plan,
     partition: Option<Partition>,
     most_states: Option<usize>,
     exploring: &Exploring<'_>,
 ) -> GeneratedResult {
-    let mut survey = GeneratedResult::new(family, tier, most_states);
+    let mut survey = GeneratedResult::new(protocol, tier, most_states);
     let mut scenarios =
         plan.scenarios().filter(|scenario| partition.is_none_or(|it| it.has(scenario.name)));
     let mut told = BTreeSet::new();
@@ -276,18 +278,18 @@ fn kept(scenario: AnyScenario) -> &'static AnyScenario {
 #[cfg(all(test, feature = "home-region"))]
 mod tests {
     use super::*;
-    use crate::catalog::{families, family};
+    use crate::catalog::{find_protocol, protocols};
     use crate::resources::Limits;
 
     #[test]
     fn a_dropped_scenario_neither_passes_nor_covers_anything() {
-        let families = families();
-        let family = family(&families, "home-region").expect("it is compiled");
-        let plan = family.generated().expect("nodes run it").plan(Tier::Quick);
+        let protocols = protocols();
+        let protocol = find_protocol(&protocols, "home-region").expect("it is compiled");
+        let plan = protocol.generated().expect("nodes run it").plan(Tier::Quick);
         let survey = |threads, most_states| {
             let limits = Limits { threads: Some(threads), ..Limits::default() };
             let exploring = Exploring::plain(&limits);
-            explore_all((family.name, Tier::Quick), &plan, None, most_states, &exploring)
+            explore_all((protocol.name, Tier::Quick), &plan, None, most_states, &exploring)
         };
         let (whole, limited) = (survey(2, None), survey(2, Some(300)));
         assert!(whole.dropped.is_empty() && whole.coverage == plan.coverage);

@@ -10,7 +10,7 @@ use holdfast_scenarios::catalog::runs::RandomRuns;
 use holdfast_scenarios::generated::random::{Options, RunFailure};
 use holdfast_scenarios::generated::{SEED, SEPARATOR};
 
-use crate::catalog::Family;
+use crate::catalog::AnyProtocol;
 use crate::explore::on_threads;
 use crate::explore::{End, Exploration, interrupt};
 use crate::outcome::Outcome;
@@ -23,7 +23,7 @@ use crate::verdict::Status;
 /// The random runs of one protocol.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RandomResult {
-    pub(crate) family: &'static str,
+    pub(crate) protocol: &'static str,
     /// Whether the runs extend the scenarios of a user's protocol, and are not generated.
     pub(crate) is_extended: bool,
     pub(crate) runs: usize,
@@ -80,40 +80,40 @@ pub(crate) struct Runs<'a> {
     failures: Vec<(RunFailure, u64)>,
 }
 
-/// Takes the runs of the families that are checked as a whole, or `only` those of one.
+/// Takes the runs of the protocols that are checked as a whole, or `only` those of one.
 pub(crate) fn run(plan: &Plan<'_>, only: Option<&str>) -> Vec<RandomResult> {
-    if let Some((family, source, seed)) = plan.seed() {
-        let mut runs = Runs::of((family, &source), Options::USUAL, plan.threads());
+    if let Some((protocol, source, seed)) = plan.seed() {
+        let mut runs = Runs::of((protocol, &source), Options::USUAL, plan.threads());
         runs.take(&[seed]);
         return vec![runs.finish()];
     }
     let mut all: Vec<RandomResult> = Vec::new();
     let edited = plan.whole().iter().filter(|it| plan.is_edited(it.name)).count() as u64;
-    for family in plan.edited_first(&plan.whole()) {
-        if only.is_none_or(|it| it == family.name)
+    for protocol in plan.edited_first(&plan.whole()) {
+        if only.is_none_or(|it| it == protocol.name)
             && !plan.exploring().is_over(all.iter().flat_map(|it| &it.failed))
         {
-            let more = if plan.is_edited(family.name) { FOR_EDITS / edited } else { 0 };
-            let result = of_family(family, more, plan.options.partition, plan.threads());
+            let more = if plan.is_edited(protocol.name) { FOR_EDITS / edited } else { 0 };
+            let result = of_protocol(protocol, more, plan.options.partition, plan.threads());
             all.extend(result.inspect(|it| _ = plan.announce(&it.failed)));
         }
     }
-    all.sort_by_key(|it| plan.position(it.family));
+    all.sort_by_key(|it| plan.position(it.protocol));
     all
 }
 
 /// Takes the random runs of `check`, and `more` if they are drawn and pass. The seeds are fixed, so
 /// every machine gets the same result. `None` if there is nothing to check.
-pub(crate) fn of_family(
-    family: &Family,
+pub(crate) fn of_protocol(
+    protocol: &AnyProtocol,
     more: u64,
     partition: Option<Partition>,
     threads: usize,
 ) -> Option<RandomResult> {
-    let source = RandomRuns::of(family)?;
-    let mut runs = Runs::of((family, &source), Options::USUAL, threads);
+    let source = RandomRuns::of(protocol)?;
+    let mut runs = Runs::of((protocol, &source), Options::USUAL, threads);
     let is_own = |seed: &u64| {
-        partition.is_none_or(|it| it.has(&format!("{}{SEPARATOR}{SEED}{seed}", family.name)))
+        partition.is_none_or(|it| it.has(&format!("{}{SEPARATOR}{SEED}{seed}", protocol.name)))
     };
     let seeds = Vec::from_iter((0..source.usual_count()).filter(is_own));
     for batch in seeds.chunks(if runs.result.is_extended { BATCH } else { usize::MAX }) {
@@ -130,12 +130,13 @@ pub(crate) fn of_family(
 
 impl<'a> Runs<'a> {
     pub(crate) fn of(
-        (family, source): (&Family, &'a RandomRuns),
+        (protocol, source): (&AnyProtocol, &'a RandomRuns),
         options: Options<'a>,
         threads: usize,
     ) -> Self {
         let is_extended = matches!(source, RandomRuns::Extended(_));
-        let result = RandomResult { family: family.name, is_extended, ..RandomResult::default() };
+        let result =
+            RandomResult { protocol: protocol.name, is_extended, ..RandomResult::default() };
         Self { source, options, threads, result, failures: Vec::new() }
     }
 
@@ -148,7 +149,7 @@ impl<'a> Runs<'a> {
     /// Takes the runs of these seeds, unless Ctrl-C is pressed.
     pub(crate) fn take(&mut self, seeds: &[u64]) {
         let begun = Instant::now();
-        let advance = counting(self.result.family, seeds.len());
+        let advance = counting(self.result.protocol, seeds.len());
         let run = |seed: &u64| {
             advance();
             (!interrupt::is_raised()).then(|| (*seed, self.source.run(*seed, self.options)))
@@ -220,7 +221,7 @@ mod tests {
     #[test]
     fn continuous_integration_takes_all_seeds_of_an_edit() {
         let script = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../.ci/run"));
-        let usual = RandomRuns::of(&crate::catalog::families()[0]).map(|it| it.usual_count());
+        let usual = RandomRuns::of(&crate::catalog::protocols()[0]).map(|it| it.usual_count());
         let command = format!(
             "simulate generated --seed {} --walks {FOR_EDITS}",
             usual.expect("it has runs")

@@ -46,8 +46,8 @@ pub(crate) struct Scenarios<'p, 'e> {
     failed: BTreeSet<String>,
     /// The scenarios that have exploded, and were stopped so that others need not wait.
     postponed: BTreeSet<&'static str>,
-    /// The findings that were printed, as family and property. An empty property stands for a state
-    /// explosion.
+    /// The findings that were printed, as protocol and property. An empty property stands for a
+    /// state explosion.
     told: BTreeSet<(&'static str, String)>,
 }
 
@@ -86,7 +86,7 @@ impl<'p, 'e> Scenarios<'p, 'e> {
         let mut ordered = plan.scenarios.clone();
         ordered.retain(|it| self.part_of(it) == part);
         ordered.sort_by_cached_key(|it| {
-            (!plan.is_edited(it.family), !self.failed.contains(it.name), self.cost(it))
+            (!plan.is_edited(it.protocol), !self.failed.contains(it.name), self.cost(it))
         });
         // Nothing says which of a user's scenarios are slow. So each first gets a moment, in which
         // early findings show.
@@ -215,13 +215,13 @@ impl Observer for News<'_, '_, '_> {
         let mut differences = Difference::all(entry, judgement);
         differences.sort_by_key(|it| it.gravity);
         for it in differences.iter().filter(|it| it.gravity.is_violation()) {
-            if self.stage.told.insert((entry.family, it.name.to_owned())) {
+            if self.stage.told.insert((entry.protocol, it.name.to_owned())) {
                 lines.push(it.news());
             }
         }
 
         if let Some(explosion) = self.stage.counts.explosion(entry, judgement)
-            && self.stage.told.insert((entry.family, String::new()))
+            && self.stage.told.insert((entry.protocol, String::new()))
         {
             lines.push(format!("{explosion} Such searches are finished last."));
         }

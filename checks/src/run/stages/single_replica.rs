@@ -8,7 +8,7 @@ use crate::progress::counting;
 use holdfast_cluster::{Tier, Verdict};
 use holdfast_space::explore::Reductions;
 
-use crate::catalog::{AnyScenario, Family};
+use crate::catalog::{AnyProtocol, AnyScenario};
 use crate::explore::on_threads;
 use crate::explore::{Exploration, SearchOptions, Sought, Supervisor, Trace};
 use crate::outcome::Outcome;
@@ -22,11 +22,11 @@ use crate::run::stages::too_large::{harm_of, take};
 use crate::verdict::{Judgement, Statement, Status};
 use crate::walks::{EVERYWHERE, Gait, walk};
 
-/// The results of one family's single-replica check, which stops when a scenario has a serious
+/// The results of one protocol's single-replica check, which stops when a scenario has a serious
 /// failure or ends early.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SingleReplicaResult {
-    pub(crate) family: &'static str,
+    pub(crate) protocol: &'static str,
     pub(crate) scenarios: usize,
     /// The scenarios that were explored completely and passed.
     pub(crate) passed: Vec<&'static str>,
@@ -71,17 +71,17 @@ const RUNS: u64 = 6;
 /// How long an exhaustive search then looks for a shorter one.
 const SHORTENING: Duration = Duration::from_secs(3);
 
-/// Checks each family of the plan.
+/// Checks each protocol of the plan.
 pub(crate) fn run(plan: &Plan<'_>) -> Vec<SingleReplicaResult> {
     let (exploring, mut all) = (plan.exploring(), Vec::<SingleReplicaResult>::new());
-    for family in plan.edited_first(&plan.isolating) {
+    for protocol in plan.edited_first(&plan.isolating) {
         let Some(mut result) =
-            explore(family, plan.options.tiers, plan.options.partition, &exploring)
+            explore(protocol, plan.options.tiers, plan.options.partition, &exploring)
         else {
             continue;
         };
         if let Some(gravest) = plan.announce(&result.failed) {
-            result.whole = Some(in_a_whole_cluster(family, &gravest, exploring.limits));
+            result.whole = Some(in_a_whole_cluster(protocol, &gravest, exploring.limits));
         }
         let is_over = exploring.is_over(&result.failed);
         all.push(result);
@@ -89,23 +89,23 @@ pub(crate) fn run(plan: &Plan<'_>) -> Vec<SingleReplicaResult> {
             break;
         }
     }
-    all.sort_by_key(|it| plan.position(it.family));
+    all.sort_by_key(|it| plan.position(it.protocol));
     all
 }
 
-/// Runs the single-replica scenarios of `family` in order, until one has a serious failure or ends
-/// early. `None` if `tiers` has none.
+/// Runs the single-replica scenarios of `protocol` in order, until one has a serious failure or
+/// ends early. `None` if `tiers` has none.
 fn explore(
-    family: &Family,
+    protocol: &AnyProtocol,
     tiers: Tiers,
     partition: Option<Partition>,
     Exploring { limits, deliveries, .. }: &Exploring<'_>,
 ) -> Option<SingleReplicaResult> {
-    let mut scenarios = family.single_replica_cases();
+    let mut scenarios = protocol.single_replica_cases();
     scenarios.retain(|it| tiers.include(it.tier) && partition.is_none_or(|part| part.has(it.name)));
     let resources = limits.resources(scenarios.iter().map(|scenario| scenario.tier), false);
     let (supervisor, last) = (Supervisor::new(resources.memory), AtomicUsize::new(usize::MAX));
-    let traffic = deliveries.traffic(family.name, Deliverer::SingleReplica);
+    let traffic = deliveries.traffic(protocol.name, Deliverer::SingleReplica);
     let search = |scenario: &AnyScenario| {
         let holding =
             (0..scenario.claims.len()).filter(|it| scenario.claims[*it].1 == Verdict::Holds);
@@ -119,7 +119,7 @@ fn explore(
         ))
     };
     let numbered: Vec<_> = scenarios.iter().enumerate().collect();
-    let advance = counting(family.name, scenarios.len());
+    let advance = counting(protocol.name, scenarios.len());
     let explored = on_threads(&numbered, resources.threads, |(at, scenario)| {
         advance();
         (*at < last.load(Relaxed)).then(|| {
@@ -131,7 +131,7 @@ fn explore(
         })
     });
     let mut isolated = SingleReplicaResult {
-        family: family.name,
+        protocol: protocol.name,
         scenarios: scenarios.len(),
         ..Default::default()
     };
@@ -156,7 +156,7 @@ fn explore(
             .filter(|(tier, _)| tiers.include(*tier))
             .map(|(_, steps)| *steps)
             .max();
-        let mut large = family.random_single_replica_cases();
+        let mut large = protocol.random_single_replica_cases();
         large.retain(|it| partition.is_none_or(|part| part.has(it.name)));
         try_at_random(
             &large,
@@ -218,21 +218,25 @@ fn explore_one(
 
 /// Looks for a short run of a whole cluster in which the property of `difference` fails, or in
 /// which a handler panics.
-fn in_a_whole_cluster(family: &Family, difference: &Difference<'_>, limits: &Limits) -> WholeRun {
+fn in_a_whole_cluster(
+    protocol: &AnyProtocol,
+    difference: &Difference<'_>,
+    limits: &Limits,
+) -> WholeRun {
     // To find a panic, search for any property.
     let property =
         difference.judged.map_or(difference.entry.claims[0].0.name, |it| it.statement.name);
     let holds = |entry: &AnyScenario| {
         entry.claims.iter().any(|(what, claim)| (what.name, *claim) == (property, Verdict::Holds))
     };
-    let long = family.generated().map(|it| it.walked_judging(property)).unwrap_or_default();
+    let long = protocol.generated().map(|it| it.walked_judging(property)).unwrap_or_default();
     // Skip postconditions, whose failure would not confirm that a step leaves the proof.
     let to_walk = |entry: &AnyScenario| match difference.gravity {
         Gravity::Proof => entry.relaxed(),
         _ => Some(entry.clone()),
     };
     let cases: Vec<_> =
-        long.iter().chain(family.entries()).filter(|it| holds(it)).filter_map(to_walk).collect();
+        long.iter().chain(protocol.entries()).filter(|it| holds(it)).filter_map(to_walk).collect();
     let resources = limits.of_a_question();
     let supervisor = Supervisor::new(resources.memory);
     let (handle, mut count, mut runs) = (supervisor.watch(WALKING), 0, Vec::new());

@@ -9,7 +9,7 @@ use holdfast_prove::induction::{Answer, Obligation, POSSIBLE};
 use holdfast_prove::refinement::Refinement;
 use holdfast_prove::theorem::{Proof, Theorem};
 
-use crate::catalog::Family;
+use crate::catalog::AnyProtocol;
 use crate::explore::interrupt;
 use crate::outcome::locate::Locate;
 use crate::run::plan::Plan;
@@ -21,7 +21,7 @@ const MOST_LISTED: usize = 3;
 /// An attempt to prove a theorem.
 #[derive(Clone, Debug)]
 pub(crate) struct TheoremResult {
-    pub(crate) family: &'static str,
+    pub(crate) protocol: &'static str,
     pub(crate) theorem: &'static Theorem,
     /// The result, or `None` if the run ended before the proof began.
     pub(crate) proof: Option<Arc<Proof>>,
@@ -84,7 +84,7 @@ impl TheoremResult {
         let guard = self.theorem.action_location(action);
         let guard = guard.map(|at| format!(" (guard at {}:{})", at.file(), at.line()));
         let action = format!("action \"{action}\"{}", guard.unwrap_or_default());
-        let stated = locator.definition(self.family, statement).map(|at| format!(" ({at})"));
+        let stated = locator.definition(self.protocol, statement).map(|at| format!(" ({at})"));
         let stated = format!("\"{statement}\"{}", stated.unwrap_or_default());
         match answer {
             Answer::Undecided(why) if *statement == POSSIBLE => {
@@ -98,16 +98,16 @@ impl TheoremResult {
     }
 }
 
-/// The theorems that a run relies on, none of them tried yet: all of the families that it checks as
-/// a whole, and those that its scenarios cite.
+/// The theorems that a run relies on, none of them tried yet: all of the protocols that it checks
+/// as a whole, and those that its scenarios cite.
 pub(crate) fn relied_on(plan: &Plan<'_>) -> Vec<TheoremResult> {
     let cited: BTreeSet<_> =
         plan.scenarios.iter().flat_map(|it| it.proved()).map(|(_, it)| it.name).collect();
     let all = plan.covered().into_iter().flat_map(|of| of.theorems.iter().map(|it| (of.name, *it)));
-    all.filter(|(family, it)| plan.needs_all_theorems(family) || cited.contains(it.name))
+    all.filter(|(protocol, it)| plan.needs_all_theorems(protocol) || cited.contains(it.name))
         .filter(|(_, theorem)| plan.options.partition.is_none_or(|it| it.has(theorem.name)))
-        .map(|(family, theorem)| TheoremResult {
-            family,
+        .map(|(protocol, theorem)| TheoremResult {
+            protocol,
             theorem,
             proof: None,
             time: Duration::ZERO,
@@ -129,21 +129,23 @@ pub(crate) fn run(plan: &Plan<'_>, theorems: &mut [TheoremResult]) {
     }
 }
 
-/// The names of those `theorems` of `family` to which no scenario maps the steps of the code.
-pub(crate) fn untied(family: &Family, theorems: &[&Theorem]) -> Vec<&'static str> {
+/// The names of those `theorems` of `protocol` to which no scenario maps the steps of the code.
+pub(crate) fn untied(protocol: &AnyProtocol, theorems: &[&Theorem]) -> Vec<&'static str> {
     let untied = || {
-        let asked =
-            family.theorems.iter().filter(|it| theorems.iter().any(|other| other.name == it.name));
+        let asked = protocol
+            .theorems
+            .iter()
+            .filter(|it| theorems.iter().any(|other| other.name == it.name));
         asked.filter(|it| !Refinement::exists_of(it)).map(|it| it.name)
     };
     let mut tried = BTreeSet::new();
-    let entries = family
+    let entries = protocol
         .entries()
         .cloned()
-        .chain(std::iter::once_with(|| family.single_replica_cases()).flatten());
+        .chain(std::iter::once_with(|| protocol.single_replica_cases()).flatten());
     for entry in entries.take_while(|_| untied().next().is_some()) {
         if entry.properties.iter().any(|it| it.is_refinement())
-            && tried.insert(format!("{:?}", entry.protocol))
+            && tried.insert(format!("{:?}", entry.cluster.protocol))
         {
             entry.cluster.exercise();
         }

@@ -171,11 +171,11 @@ fn calls(own: FaultBudget, larger: FaultBudget) -> String {
 #[cfg(all(test, feature = "single-leader"))]
 mod tests {
     use super::*;
-    use crate::catalog::{families, find};
+    use crate::catalog::{find, protocols};
 
     /// What larger bounds show if a scenario keeps its claims, but its budget is cut.
     fn after_cutting(name: &str, cut: fn(&mut FaultBudget)) -> Vec<Vanished> {
-        let mut entry = find(&families(), name).expect("a scenario").clone();
+        let mut entry = find(&protocols(), name).expect("a scenario").clone();
         let mut faults = entry.environment.faults;
         cut(&mut faults);
         entry.cluster = entry.cluster.with_faults(faults);

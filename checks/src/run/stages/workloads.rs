@@ -5,7 +5,7 @@ use holdfast_scenarios::workloads::{Depth, count};
 
 use super::bounded;
 use crate::catalog::variant::Variant;
-use crate::catalog::{AnyScenario, Family};
+use crate::catalog::{AnyProtocol, AnyScenario};
 use crate::error::Failure;
 use crate::explore::Storage;
 use crate::outcome::Outcome;
@@ -25,15 +25,15 @@ const MOST_OWN_STATES: usize = 200_000;
 /// The number of longer scenarios that are explored together. No batch follows one that has failed.
 const BATCH: usize = 12;
 
-/// The results for the designs of one family.
+/// The results for the designs of one protocol.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct WorkloadResult {
-    pub(crate) family: &'static str,
+    pub(crate) protocol: &'static str,
     /// The number of workloads that were explored completely, and passed.
     pub(crate) passed: usize,
     /// The number of those that were left out, or were too large.
     pub(crate) not_tried: usize,
-    /// Whether the family's refinement mapping has been edited.
+    /// Whether the protocol's refinement mapping has been edited.
     pub(crate) is_remapped: bool,
     /// The scenarios that did not pass.
     pub(crate) failed: Vec<Outcome<'static>>,
@@ -45,35 +45,35 @@ impl WorkloadResult {
     }
 }
 
-/// Explores the workloads of `families`.
+/// Explores the workloads of `protocols`.
 pub(crate) fn run(
     plan: &Plan<'_>,
-    families: &[&Family],
+    protocols: &[&AnyProtocol],
     depth: Depth,
 ) -> Result<Vec<WorkloadResult>, Failure> {
     // What counts as never delivered must not depend on whether the longer workloads have run.
     let deliveries = if depth == Depth::Usual { &plan.deliveries } else { &Deliveries::default() };
     let exploring = Exploring { storage: Storage::PLAIN, deliveries, ..plan.exploring() };
     let mut all: Vec<WorkloadResult> = Vec::new();
-    for family in plan.edited_first(families) {
+    for protocol in plan.edited_first(protocols) {
         if !exploring.is_over(all.iter().flat_map(|it| &it.failed)) {
-            let mut scenarios = scenarios(family, depth)?;
+            let mut scenarios = scenarios(protocol, depth)?;
             scenarios.retain(|it| plan.options.partition.is_none_or(|own| own.has(it.name)));
             let most_states = (depth == Depth::Deeper).then_some(MOST_STATES);
-            let result = explore(family, scenarios, (depth, most_states), &exploring);
+            let result = explore(protocol, scenarios, (depth, most_states), &exploring);
             _ = plan.announce(&result.failed);
-            all.push(WorkloadResult { is_remapped: plan.is_remapped(family.name), ..result });
+            all.push(WorkloadResult { is_remapped: plan.is_remapped(protocol.name), ..result });
         }
     }
-    all.sort_by_key(|it| plan.position(it.family));
+    all.sort_by_key(|it| plan.position(it.protocol));
     Ok(all)
 }
 
-/// The scenarios of all designs of `family`, the cheapest first.
-fn scenarios(family: &Family, depth: Depth) -> Result<Vec<AnyScenario>, Failure> {
+/// The scenarios of all designs of `protocol`, the cheapest first.
+fn scenarios(protocol: &AnyProtocol, depth: Depth) -> Result<Vec<AnyScenario>, Failure> {
     let mut all = Vec::new();
-    for design in &family.designs {
-        let variant = Variant::new(family, design, std::iter::empty())?;
+    for design in &protocol.designs {
+        let variant = Variant::new(protocol, design, std::iter::empty())?;
         all.extend(variant.workloads(depth).into_iter().enumerate());
     }
     all.sort_by_key(|(rank, _)| *rank);
@@ -90,7 +90,7 @@ pub(crate) fn of_own_design(
     limits: &Limits,
 ) -> WorkloadResult {
     let exploring = Exploring::plain(limits);
-    explore(variant.family, variant.workloads(depth), (depth, Some(MOST_OWN_STATES)), &exploring)
+    explore(variant.protocol, variant.workloads(depth), (depth, Some(MOST_OWN_STATES)), &exploring)
 }
 
 /// Whether the search of a user's workloads has ended because it had too many states.
@@ -99,12 +99,12 @@ pub(crate) const fn is_too_large(outcome: &Outcome<'_>) -> bool {
 }
 
 fn explore(
-    family: &Family,
+    protocol: &AnyProtocol,
     scenarios: Vec<AnyScenario>,
     (depth, most_states): (Depth, Option<usize>),
     exploring: &Exploring<'_>,
 ) -> WorkloadResult {
-    let mut result = WorkloadResult { family: family.name, ..WorkloadResult::default() };
+    let mut result = WorkloadResult { protocol: protocol.name, ..WorkloadResult::default() };
     let (most_updates, batch) = match depth {
         Depth::Usual | Depth::Thorough => (usize::MAX, usize::MAX),
         Depth::Deeper => (MOST_UPDATES, BATCH),

@@ -25,7 +25,7 @@ pub(super) fn say(text: &str) -> Result<(), Failure> {
 pub(super) fn check_config(file: &Path) -> Result<(), Failure> {
     let read = Cluster::load_with_all_names(file).map_err(Failure::of)?;
     // Warnings are printed as comments, so that the output is a valid cluster file.
-    let warnings = warnings(&read.family)
+    let warnings = warnings(&read.protocol)
         .into_iter()
         .chain(unreachable(&read.members))
         .map(|it| format!("\n# warning: {it}\n"));
@@ -52,7 +52,7 @@ pub(super) fn inspect(dir: &Path) -> Result<(), Failure> {
 
 pub(super) fn replay(cluster: &Path, traces: &[PathBuf], is_json: bool) -> Result<(), Failure> {
     let cluster = Cluster::load(cluster).map_err(Failure::of)?;
-    with_protocol!(cluster.family, protocol => {
+    with_protocol!(cluster.protocol, protocol => {
         replay_of(&protocol.paced(&cluster.timers), cluster.configuration(), traces, is_json)
     })
 }

@@ -19,7 +19,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand};
 use holdfast_cluster_file::{OTHER_SPELLINGS, protocol_name};
 
-use crate::config::{Cluster, Family};
+use crate::config::{Cluster, ProtocolSettings};
 use designs::Chosen;
 
 /// Runs one replica of a cluster. The subcommands create, check and back up its files.
@@ -167,7 +167,7 @@ fn protocols() -> impl TypedValueParser<Value = String> {
         let others = OTHER_SPELLINGS.iter().filter(|(_, own)| own == name);
         PossibleValue::new(*name).aliases(others.map(|(other, _)| *other))
     };
-    PossibleValuesParser::new(Family::NAMES.iter().map(value))
+    PossibleValuesParser::new(ProtocolSettings::NAMES.iter().map(value))
         .map(|name| protocol_name(&name).to_owned())
 }
 

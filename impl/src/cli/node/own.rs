@@ -186,7 +186,7 @@ impl Tool {
                         name.host()
                     )));
                 }
-                let policies = cluster.family.policies().into_iter();
+                let policies = cluster.protocol.policies().into_iter();
                 let line = |(name, value)| format!("{name} = {}\n", toml::Value::String(value));
                 let policies: String = policies.map(line).collect();
                 files::say(&cluster.written_with(&format!("[policies]\n{policies}")))
@@ -195,7 +195,7 @@ impl Tool {
             Self::Inspect { dir } => files::inspect(&dir),
             Self::Replay { cluster, traces } => {
                 let cluster = load::<P>(&cluster).map_err(Failure::of)?;
-                files::replay_of(&cluster.family, cluster.configuration(), &traces, false)
+                files::replay_of(&cluster.protocol, cluster.configuration(), &traces, false)
             }
             Self::Reenact { file, history, by_hand } => {
                 let check = |file: &Path| load::<P>(file).map(drop).map_err(Failure::of);

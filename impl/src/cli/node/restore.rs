@@ -14,7 +14,7 @@ use holdfast_models::vocabulary::{LogPosition, ReplicaId};
 
 use super::staging::Staging;
 use super::{Failure, lag};
-use crate::config::{Cluster, Family};
+use crate::config::{Cluster, ProtocolSettings};
 use crate::disk::{
     Directory, DiskError, DiskIdentity, Journal, Store, Writing, inspect, is_unused, label,
 };
@@ -35,23 +35,23 @@ pub(super) fn restore(
     if cluster.member(ReplicaId(replica)).is_none() {
         return Err(Failure(format!("the cluster file has no replica {replica}")));
     }
-    let protocol = cluster.family.name();
-    match (&cluster.family, from) {
-        (Family::Leaderless(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
-        (Family::Convergent(policy), Some(from)) => {
+    let protocol = cluster.protocol.name();
+    match (&cluster.protocol, from) {
+        (ProtocolSettings::Leaderless(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
+        (ProtocolSettings::Convergent(policy), Some(from)) => {
             let (durable, started) = successor(policy, lost, from)?;
             make((lost, protocol), Some(&durable), started, to)
         }
-        (Family::Convergent(policy), None) if policy.can_recover() => {
+        (ProtocolSettings::Convergent(policy), None) if policy.can_recover() => {
             create_recovering_folder(policy, (lost, protocol), to)
         }
-        (Family::Convergent(_), None) => Err(Failure(
+        (ProtocolSettings::Convergent(_), None) => Err(Failure(
             "with these policies, an empty replica cannot merge the states of the other replicas, and would reuse the ids of \
              its earlier updates: give the data folder of another replica with --from"
                 .to_owned(),
         )),
         (
-            Family::SingleLeader(policy) | Family::Certification(Certification { log: policy, .. }),
+            ProtocolSettings::SingleLeader(policy) | ProtocolSettings::Certification(Certification { log: policy, .. }),
             Some(from),
         ) => {
             if policy.controller().is_some() {
@@ -69,16 +69,16 @@ pub(super) fn restore(
             make((lost, protocol), Some(&beginning), latest_start(replica, last), to)
         }
         // The controller might let the empty replica lead.
-        (Family::SingleLeader(log) | Family::Certification(Certification { log, .. }), None)
+        (ProtocolSettings::SingleLeader(log) | ProtocolSettings::Certification(Certification { log, .. }), None)
             if log.controller().is_some() =>
         {
             Err(Failure(CANNOT_RECOVER.to_owned()))
         }
-        (Family::SingleLeader(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
-        (Family::Certification(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
-        (Family::HomeRegion(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
-        (Family::Locking(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
-        (Family::Leaderless(_) | Family::HomeRegion(_) | Family::Locking(_), Some(_)) => Err(Failure(
+        (ProtocolSettings::SingleLeader(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
+        (ProtocolSettings::Certification(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
+        (ProtocolSettings::HomeRegion(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
+        (ProtocolSettings::Locking(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
+        (ProtocolSettings::Leaderless(_) | ProtocolSettings::HomeRegion(_) | ProtocolSettings::Locking(_), Some(_)) => Err(Failure(
             "leave out --from: the other replicas send their data to this replica when it starts".to_owned(),
         )),
     }

@@ -20,7 +20,7 @@ use crate::submission::Status;
 pub(super) fn serve(said: &Serve) -> Result<(), Failure> {
     run(said, |options, names| {
         let read = Cluster::load(&said.cluster).map_err(Failure::of)?;
-        warnings(&read.family).iter().for_each(|warning| tracing::warn!("{warning}"));
+        warnings(&read.protocol).iter().for_each(|warning| tracing::warn!("{warning}"));
         Node::open(&read, options, names).map_err(Failure::of)
     })
 }

@@ -32,7 +32,7 @@ fn digests_of_configurations_never_change() {
         usual("multi-leader/locking"),
     ];
     let digests = files.each_ref().map(|text| configuration(text));
-    let written = files.map(|text| canonical(&parse(&text).expect("it is right").family));
+    let written = files.map(|text| canonical(&parse(&text).expect("it is right").protocol));
     let expected = [
         0x3d7f_cc7b_97d8_255e,
         0xa01d_3f60_2026_46db,

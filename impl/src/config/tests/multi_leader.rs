@@ -7,7 +7,7 @@ use holdfast_models::multi_leader::locking::{Conflict, LockLife, ReadRule as Loc
 use holdfast_models::single_leader::{AckRule, Notice};
 
 use super::{QUORUMS, parse};
-use crate::config::Family;
+use crate::config::ProtocolSettings;
 
 #[test]
 fn a_convergent_file_is_parsed_completely() {
@@ -16,8 +16,8 @@ fn a_convergent_file_is_parsed_completely() {
         "n = 3\nw = 2\nversions = \"hybrid-clock\"\nwrite-back = \"asynchronous\"\nanti-entropy = \"ranges\"",
         "register = \"hybrid-clock\"\nset = \"tombstones\"\ncollection = \"when-all-have-them\"\nbatch = 9",
     );
-    let family = parse(&text).expect("it is right").family;
-    let Family::Convergent(policy) = family else { panic!("{family:?}") };
+    let protocol = parse(&text).expect("it is right").protocol;
+    let ProtocolSettings::Convergent(policy) = protocol else { panic!("{protocol:?}") };
     let latest = RegisterRule::LastWriter { clock: Clock::Hybrid, ties: Ties::HigherReplica };
     assert_eq!((policy.register, policy.batch, policy.replicas), (latest, 9, 3));
     assert_eq!(policy.collection, Collection::WhenAllHaveThem);
@@ -93,7 +93,9 @@ peers = "127.0.0.1:7001"
 #[test]
 fn a_certification_file_is_parsed_completely() {
     let cluster = parse(CERTIFIED).expect("it is right");
-    let Family::Certification(policy) = cluster.family else { panic!("{:?}", cluster.family) };
+    let ProtocolSettings::Certification(policy) = cluster.protocol else {
+        panic!("{:?}", cluster.protocol)
+    };
     assert_eq!((policy.log.replicas, policy.log.batch), (2, 7));
     assert_eq!((policy.log.ack, policy.log.notice), (AckRule::All, Notice::AtOnce));
     assert!(policy.log.compact_after.is_some(), "the log on disk does not grow without end");
@@ -148,7 +150,9 @@ peers = "127.0.0.1:7001"
 #[test]
 fn a_home_region_file_is_parsed_completely() {
     let cluster = parse(AT_HOME).expect("it is right");
-    let Family::HomeRegion(policy) = cluster.family else { panic!("{:?}", cluster.family) };
+    let ProtocolSettings::HomeRegion(policy) = cluster.protocol else {
+        panic!("{:?}", cluster.protocol)
+    };
     assert_eq!((policy.replicas, policy.batch), (2, 7));
     assert_eq!(policy.homing, Homing::FollowsWriters);
     assert_eq!(policy.disaster, Disaster::TakeOver);
@@ -188,7 +192,9 @@ peers = "127.0.0.1:7001"
 #[test]
 fn a_locking_file_is_parsed_completely() {
     let cluster = parse(LOCKED).expect("it is right");
-    let Family::Locking(policy) = cluster.family else { panic!("{:?}", cluster.family) };
+    let ProtocolSettings::Locking(policy) = cluster.protocol else {
+        panic!("{:?}", cluster.protocol)
+    };
     assert_eq!((policy.replicas, policy.conflict), (2, Conflict::Wait));
     assert_eq!(policy.life, LockLife::Ticks(200));
     assert_eq!(policy.read, LockedRead::Heedless);

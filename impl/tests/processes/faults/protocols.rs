@@ -12,7 +12,7 @@ use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_node::config::Family;
+use holdfast_node::config::ProtocolSettings;
 use holdfast_node::random::Random;
 
 use crate::processes::cluster::{Processes, ask};
@@ -244,7 +244,7 @@ impl Drop for Ending<'_> {
 fn many_rounds_in_each_protocol() {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse().ok());
     let (rounds, seed) = (number("ROUNDS").unwrap_or(7), number("SEED").unwrap_or(1));
-    for protocol in Family::NAMES {
+    for protocol in ProtocolSettings::NAMES {
         let mut run = ProtocolUnderFaults::new(protocol, seed);
         run.under_load(|_| ());
         let mut faults = Fault::ALL.into_iter().cycle();

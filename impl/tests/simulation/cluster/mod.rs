@@ -411,5 +411,5 @@ pub(crate) fn cluster<P: Subject>(plan: &Plan<P>) -> Cluster {
             &format!("[[replicas]]\nid = {}\npeers = \"{peers}\"\nclient = \"{client}\"\n", id.0);
     }
     let usual = Cluster::parse(Path::new("simulated.toml"), &text).expect("it is valid");
-    Cluster { family: plan.policy.family(), timers: plan.timers, limits: plan.limits, ..usual }
+    Cluster { protocol: plan.policy.protocol(), timers: plan.timers, limits: plan.limits, ..usual }
 }

@@ -147,8 +147,8 @@ impl<'a> Checkpoints<'a> {
             }
         }
         self.states = progress.states;
-        let [states, family, entries] = &mut self.files;
-        let lens = [states.sync()?, family.sync()?, entries.sync()?];
+        let [states, parent_bits, entries] = &mut self.files;
+        let lens = [states.sync()?, parent_bits.sync()?, entries.sync()?];
         let (of, generation) = (self.plan.of.clone(), self.generation);
         self.replace_head(&Head { of, generation, lens, progress })?;
         self.last = Instant::now();
@@ -161,12 +161,12 @@ impl<'a> Checkpoints<'a> {
         let (mut row, mut parent) = (vec![0; columns], vec![0; columns]);
         // The first state has no parent.
         let mut child = self.states.max(1);
-        let end = visited.family().len();
+        let end = visited.parent_bits().len();
         while self.bits < end {
             let count = BITS.min(end - self.bits);
             let mut packed = vec![0_u8; count.div_ceil(8)];
             for at in 0..count {
-                if !visited.family().get(self.bits + at) {
+                if !visited.parent_bits().get(self.bits + at) {
                     self.expanded += 1;
                     continue;
                 }

@@ -47,9 +47,9 @@ pub(crate) fn replay(
         let learned = learner.learn(&entry, successors, |_, _| {});
         learned.map_err(|why| entries.says(other_model(&why)))?;
     }
-    let mut family = reader(1)?;
+    let mut parent_bits = reader(1)?;
     let mut batch = Batch::new(columns);
-    while let Some(bits) = family.next()? {
+    while let Some(bits) = parent_bits.next()? {
         for is_child in is_set(&bits) {
             if !is_child {
                 batch.end_state();
@@ -60,7 +60,7 @@ pub(crate) fn replay(
                 continue;
             }
             let mut row =
-                states.next()?.ok_or_else(|| family.says("more states than there are"))?;
+                states.next()?.ok_or_else(|| parent_bits.says("more states than there are"))?;
             learner.translate(&mut row).map_err(|why| states.file.says(other_model(&why)))?;
             batch.push(&row, digest(&row));
         }

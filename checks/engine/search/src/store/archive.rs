@@ -25,7 +25,7 @@ pub(crate) struct Archive {
     runs: Vec<SortedRun>,
     /// The bits that encode parents: for each expanded state, a 1 for each state that it reaches
     /// first, and then a 0.
-    pub(crate) family: Bits,
+    pub(crate) parent_bits: Bits,
 }
 
 impl Archive {
@@ -38,7 +38,7 @@ impl Archive {
             last: Block::new(&vec![0; columns], 0),
             open: Vec::new(),
             runs: Vec::new(),
-            family: Bits::default(),
+            parent_bits: Bits::default(),
         })
     }
 
@@ -124,6 +124,6 @@ impl Archive {
         let open = self.open.iter().map(|(_, block)| block.bytes());
         let runs = self.runs.iter().map(SortedRun::bytes);
         let files = self.log.bytes() + runs.sum::<usize>();
-        open.sum::<usize>() + self.last.bytes() + files + self.family.bytes()
+        open.sum::<usize>() + self.last.bytes() + files + self.parent_bits.bytes()
     }
 }

@@ -79,7 +79,7 @@ impl Visited {
             sorted.sort_unstable();
             archive.add_run(&self.rows, &sorted)?;
         }
-        archive.family = std::mem::take(&mut self.family);
+        archive.parent_bits = std::mem::take(&mut self.parent_bits);
         self.rows = States::new(columns, false);
         self.tables = (0..tables).map(|_| Table::new(Growth::Usual)).collect();
         self.archive = Some(archive);
@@ -106,7 +106,9 @@ impl Visited {
     /// # Errors
     /// If the disk is full, or fails.
     pub(crate) fn settle(&mut self) -> Result<(), Cause> {
-        let Self { rows, tables, family, archive: Some(archive), .. } = self else { return Ok(()) };
+        let Self { rows, tables, parent_bits, archive: Some(archive), .. } = self else {
+            return Ok(());
+        };
         let mut row = vec![0; rows.columns()];
         let mut reached: Vec<_> = (0..rows.len() as u32)
             .map(|index| {
@@ -119,13 +121,13 @@ impl Visited {
         reached.retain(|(_, index)| !known[*index as usize]);
         archive.add_run(rows, &reached)?;
         let mut next = 0;
-        for is_child in std::mem::take(family).iter() {
+        for is_child in std::mem::take(parent_bits).iter() {
             next += usize::from(is_child);
             if is_child && known[next - 1] {
                 continue;
             }
             // The bit comes first, because a state whose block cannot be written stays in memory.
-            archive.family.push(is_child);
+            archive.parent_bits.push(is_child);
             if is_child {
                 rows.read(next - 1, &mut row);
                 archive.push(&row)?;

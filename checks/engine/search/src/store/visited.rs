@@ -32,7 +32,7 @@ pub(crate) struct Visited {
     /// For each expanded state, a 1 for each state that it reaches first, and then a 0. In a
     /// breadth-first search, children are in the order of their parents, so these two bits a state
     /// encode all parents.
-    pub(crate) family: Bits,
+    pub(crate) parent_bits: Bits,
     pub(crate) archive: Option<Archive>,
 }
 
@@ -43,7 +43,7 @@ impl Visited {
         let new = vec![Vec::new(); tables];
         let tables = (0..tables).map(|_| Table::new(growth)).collect();
         let rows = States::new(first.len(), is_compressed);
-        let mut visited = Self { rows, tables, new, family: Bits::default(), archive: None };
+        let mut visited = Self { rows, tables, new, parent_bits: Bits::default(), archive: None };
         visited.rows.push(first);
         let digest = digest(first);
         let table = table_of(visited.tables.len(), digest);
@@ -135,9 +135,9 @@ impl Visited {
         for end in batch.ends() {
             while let Some(at) = next.next_if(|at| *at < end) {
                 self.rows.push(batch.row(*at));
-                self.family.push(true);
+                self.parent_bits.push(true);
             }
-            self.family.push(false);
+            self.parent_bits.push(false);
         }
         threads.each(self.tables.iter_mut().zip(&self.new), |(table, new)| {
             let mut number = 0;
@@ -181,8 +181,8 @@ impl Visited {
     }
 
     /// The bits that encode parents: see [`Visited`].
-    pub(crate) fn family(&self) -> &Bits {
-        self.archive.as_ref().map_or(&self.family, |archive| &archive.family)
+    pub(crate) fn parent_bits(&self) -> &Bits {
+        self.archive.as_ref().map_or(&self.parent_bits, |archive| &archive.parent_bits)
     }
 
     pub(crate) const fn columns(&self) -> usize {
@@ -191,7 +191,7 @@ impl Visited {
 
     /// State `index`, its parent, and so on up to the first state.
     pub(crate) fn ancestors(&self, index: usize) -> impl Iterator<Item = usize> {
-        let mut parent = self.family().zeros_before_ones();
+        let mut parent = self.parent_bits().zeros_before_ones();
         // The first state has no parent, and so no bit.
         std::iter::successors(Some(index), move |child| child.checked_sub(1).map(&mut parent))
     }
@@ -206,7 +206,7 @@ impl Visited {
     pub(crate) fn bytes(&self) -> usize {
         let tables: usize = self.tables.iter().map(Table::bytes).sum();
         let archive = self.archive.as_ref().map_or(0, Archive::bytes);
-        self.rows.bytes() + tables + self.family.bytes() + archive
+        self.rows.bytes() + tables + self.parent_bits.bytes() + archive
     }
 }
 

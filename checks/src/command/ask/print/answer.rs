@@ -48,7 +48,7 @@ pub(super) fn write(
     };
     let (mut has_told_story, mut is_missed, mut has_yes) = (false, false, false);
     let (mut has_gaps, is_lost) =
-        (false, report.is_broken(ClientGuarantee::Kept.property(report.family.name)));
+        (false, report.is_broken(ClientGuarantee::Kept.property(report.protocol.name)));
     let mut cured = None;
     for name in report.printed().iter().filter(|name| report.decision.judges(name)) {
         let Some(statement) = report.statement(name) else { continue };
@@ -124,7 +124,7 @@ fn other_faults(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure>
 /// Prints that the guarantee `name` holds, and what that assumes.
 fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Result<(), Failure> {
     put(out, Tone::Good, &format!("{said}."))?;
-    let of_writes = [DURABILITY, ClientGuarantee::Kept.property(report.family.name)];
+    let of_writes = [DURABILITY, ClientGuarantee::Kept.property(report.protocol.name)];
     let is_of_writes = of_writes.contains(&name);
     let machines = remarks::lasting_machines(report.configuration);
     let machines = machines.filter(|_| is_of_writes && !report.options.whole_row);
@@ -221,13 +221,13 @@ fn story(report: &Report<'_>, answer: &Answer<'_>, out: &mut dyn Write) -> Resul
         writeln!(out, "     {}", styled(Tone::Bad, &line))?;
     }
     let scenario = report.decision.violated_in(answer.judged.statement.name);
-    let has_row = report.words.product.is_none() && !report.family.designs.is_empty();
+    let has_row = report.words.product.is_none() && !report.protocol.designs.is_empty();
     let needs = scenario.filter(|_| has_row).and_then(|it| remarks::beyond_the_table(it, trace));
     for line in wrap(&needs.unwrap_or_default(), width() - 5).iter().filter(|it| !it.is_empty()) {
         writeln!(out, "     {line}")?;
     }
     let sizes =
-        scenario.map(|scenario| sizes_in(report.family, report.configuration, scenario.name));
+        scenario.map(|scenario| sizes_in(report.protocol, report.configuration, scenario.name));
     let sizes = sizes.unwrap_or_default();
     // The same requests and faults are also tried with the sizes that were asked about.
     let participants = trace.story.participants.iter();
@@ -267,7 +267,7 @@ fn open(
         put(out, Tone::Quiet, &said)?;
     }
     let cited = report.decision.cited(name);
-    let Some(entry) = report.family.entries().find(|it| Some(it.name) == cited) else {
+    let Some(entry) = report.protocol.entries().find(|it| Some(it.name) == cited) else {
         return Ok(());
     };
     let flags =
@@ -369,7 +369,7 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
 
 /// The assumptions of these `theorems` about quorums and disks, as a sentence.
 fn conditions(report: &Report<'_>, theorems: &BTreeSet<&str>) -> String {
-    let cited = report.family.theorems.iter().filter(|it| theorems.contains(it.name));
+    let cited = report.protocol.theorems.iter().filter(|it| theorems.contains(it.name));
     let needed = BTreeSet::from_iter(cited.flat_map(|it| it.safeguards()));
     let quorums = needed.iter().filter(|it| it.contains("-meet")).map(|it| it.replace('-', " "));
     let disks = needed.contains("disks-remember").then(|| "disks keep synced data".to_owned());

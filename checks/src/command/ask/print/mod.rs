@@ -21,7 +21,7 @@ use crate::answer::{Answer as Verdict, Evidence};
 use crate::ask::guarantee::{ClientGuarantee, is_about_lost_writes};
 use crate::ask::{Answer, Subject, Subjects};
 use crate::catalog::Setting;
-use crate::catalog::{Configuration, Family};
+use crate::catalog::{AnyProtocol, Configuration};
 use crate::error::Failure;
 use crate::explore::Resources;
 use crate::report::{Fitted, Tone, styled};
@@ -73,7 +73,7 @@ pub(super) enum Part<'a> {
 pub(super) struct Report<'a> {
     pub(super) decision: &'a Decision,
     pub(super) words: &'a Words,
-    pub(super) family: &'a Family,
+    pub(super) protocol: &'a AnyProtocol,
     pub(super) configuration: &'a Configuration,
     /// What was read from files, and what the model leaves out.
     pub(super) notes: &'a [String],
@@ -115,7 +115,7 @@ impl Report<'_> {
     /// What the cited theorems leave out.
     fn left_out(&self) -> Vec<&'static str> {
         let is_cited = |name| self.asked.iter().any(|it| self.decision.theorem(it) == Some(name));
-        let cited = self.family.theorems.iter().filter(|theorem| is_cited(theorem.name));
+        let cited = self.protocol.theorems.iter().filter(|theorem| is_cited(theorem.name));
         let mut all = Vec::new();
         for left_out in cited.flat_map(|theorem| theorem.left_out()) {
             if !all.contains(left_out) {
@@ -185,7 +185,7 @@ impl Report<'_> {
     /// does, the other answers wait for it.
     fn depends_on_gaps(&self, name: &str) -> bool {
         let is_open = |name| self.deployment.is_some_and(|it| it.depends_on_gaps(name));
-        let kept = ClientGuarantee::Kept.property(self.family.name);
+        let kept = ClientGuarantee::Kept.property(self.protocol.name);
         is_open(name) || self.asked.contains(&kept) && is_open(kept)
     }
 
@@ -197,8 +197,8 @@ impl Report<'_> {
     /// Whether a product's reads miss lost writes, in runs that the scenarios for `name` may be too
     /// small for.
     pub(super) fn misses_lost_writes(&self, name: &str) -> bool {
-        let has_one_log = !["leaderless", "multi-leader"].contains(&self.family.name);
-        let kept = ClientGuarantee::Kept.property(self.family.name);
+        let has_one_log = !["leaderless", "multi-leader"].contains(&self.protocol.name);
+        let kept = ClientGuarantee::Kept.property(self.protocol.name);
         let is_lost = self.decision.is_violated(kept) && !self.depends_on_gaps(kept);
         self.words.product.is_some() && has_one_log && is_lost && Guarantee::called(name).is_some()
     }
@@ -247,7 +247,7 @@ impl Report<'_> {
     fn ways(&self, out: &mut dyn Write) -> Result<(), Failure> {
         let tried = self.decision.ways();
         let ways: Vec<_> =
-            self.family.entries().filter(|entry| tried.contains(entry.name)).collect();
+            self.protocol.entries().filter(|entry| tried.contains(entry.name)).collect();
         if !ways.is_empty() {
             let heading = "Known ways to break a guarantee that were tried";
             writeln!(out, "\n{}", styled(Tone::Loud, heading))?;
@@ -260,32 +260,32 @@ impl Report<'_> {
 
     /// Whether the guarantee that `statement` makes is kept, as a sentence without its full stop.
     pub(super) fn says(&self, statement: &Statement, is_kept: bool) -> String {
-        says(self.words, self.family, statement, is_kept)
+        says(self.words, self.protocol, statement, is_kept)
     }
 
     /// The statement of the property called `name`.
     fn statement(&self, name: &str) -> Option<Statement> {
         let own = self
-            .family
+            .protocol
             .properties
             .iter()
-            .chain(&self.family.invariants)
+            .chain(&self.protocol.invariants)
             .find(|statement| statement.name == name);
         let guarantee = || {
             let guarantee = Guarantee::called(name)?;
             let (name, sentence) = (guarantee.name(), guarantee.sentence());
             Some(Statement { name, sentence, kind: Kind::Guarantee })
         };
-        let mut claims = self.family.entries().flat_map(|it| &it.claims).map(|(it, _)| *it);
+        let mut claims = self.protocol.entries().flat_map(|it| &it.claims).map(|(it, _)| *it);
         own.copied().or_else(guarantee).or_else(|| claims.find(|it| it.name == name))
     }
 
     /// A change that makes the violated `property` hold, if advice is wanted and one is found.
     fn cure(&self, property: &'static str) -> Option<Cure> {
-        let Self { family, resources, options, .. } = *self;
+        let Self { protocol, resources, options, .. } = *self;
         let violated_in = self.decision.violated_in(property).filter(|_| !options.no_advice)?;
         let until = Instant::now() + self.time_for_a_cure;
-        let search = Search::new(family, (property, violated_in), resources, until);
+        let search = Search::new(protocol, (property, violated_in), resources, until);
         match self.deployment {
             Some(deployment) => deployment.cure(&search),
             None => search.one_setting(self.configuration),

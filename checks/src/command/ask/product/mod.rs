@@ -14,7 +14,7 @@ use holdfast_databases::products::{Product, Translation, find};
 
 use super::options::with_limits;
 use super::{Ask, USUAL_TIME};
-use crate::catalog::{Family, is_own, program};
+use crate::catalog::{AnyProtocol, is_own, program};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::flags;
@@ -47,16 +47,16 @@ impl Ask {
     /// Answers about the weakest server, topic or resource in the given settings.
     pub(super) fn about_product(
         &self,
-        families: &[Family],
+        protocols: &[AnyProtocol],
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let Some(product) = find(&self.name) else {
-            return page::execute(families, self.limits, out);
+            return page::execute(protocols, self.limits, out);
         };
         interrupt::listen();
         let asked = arguments::chosen(product, &self.flags, program())?;
         let model = Model {
-            families,
+            protocols,
             read: flags::parsed,
             more: &arguments::more(&self.flags),
             resources: &self.limits.of_a_question(),
@@ -64,19 +64,19 @@ impl Ask {
             time_for_a_gap: self.stretched(TIME_FOR_A_GAP),
         };
         let deployment =
-            Deployment::of(product, &asked, model, &|family, of| self.asked(family, of, true))?;
+            Deployment::of(product, &asked, model, &|protocol, of| self.asked(protocol, of, true))?;
         if self.options.is_told() && self.options.all {
             tell(product, &deployment.translation, out)?;
         }
-        let Deployment { family, configuration, notes, chosen, .. } = &deployment;
+        let Deployment { protocol, configuration, notes, chosen, .. } = &deployment;
         let words = words::of_product(product, chosen);
-        self.answer(family, configuration, (&words, notes, Some(&deployment)), out)
+        self.answer(protocol, configuration, (&words, notes, Some(&deployment)), out)
     }
 }
 
 /// Prints the translation of the settings.
 fn tell(product: &Product, translation: &Translation, out: &mut dyn Write) -> Result<(), Failure> {
-    let heading = format!("{}, as {} replication", product.title, translation.family);
+    let heading = format!("{}, as {} replication", product.title, translation.protocol);
     writeln!(out, "{}", styled(Tone::Loud, &heading))?;
     let width = translation.lines.iter().map(|(said, _)| said.len()).max().unwrap_or_default();
     for (said, means) in &translation.lines {

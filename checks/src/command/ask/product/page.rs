@@ -10,7 +10,7 @@ use holdfast_databases::products::{Chosen, ClientGuarantee, PRODUCTS, Product};
 
 use super::words::of_product;
 use crate::ask::Answer;
-use crate::catalog::{Family, family};
+use crate::catalog::{AnyProtocol, find_protocol};
 use crate::command::Limits;
 use crate::command::ask::words::cause;
 use crate::command::fill::filled;
@@ -165,7 +165,7 @@ impl Way {
 }
 
 pub(super) fn execute(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     limits: Limits,
     out: &mut dyn Write,
 ) -> Result<Status, Failure> {
@@ -184,7 +184,7 @@ pub(super) fn execute(
         for said in std::iter::once(&[][..]).chain(safest) {
             let said = said.iter().map(|(name, value)| ((*name).into(), (*value).into()));
             let chosen = Chosen::new(product, said);
-            let cells = guarantees(families, &chosen, product, time, &resources, &mut ways)?;
+            let cells = guarantees(protocols, &chosen, product, time, &resources, &mut ways)?;
             is_open |= cells.iter().any(|cell| cell == OPEN);
             let settings = chosen.written().join("`, `");
             let (title, settings) = if settings.is_empty() {
@@ -219,7 +219,7 @@ const SECOND_OPINION: Duration = Duration::from_secs(5);
 
 /// Whether a product keeps each guarantee with these settings, as cells of the table.
 fn guarantees(
-    families: &[Family],
+    protocols: &[AnyProtocol],
     chosen: &Chosen<'_>,
     product: &'static Product,
     time: Duration,
@@ -227,19 +227,19 @@ fn guarantees(
     ways: &mut Vec<Way>,
 ) -> Result<Vec<String>, Failure> {
     let translation = chosen.translation().map_err(Failure::Usage)?;
-    let family = family(families, translation.family)?;
-    let configuration = family.configured(translation.pairs())?;
+    let protocol = find_protocol(protocols, translation.protocol)?;
+    let configuration = protocol.configured(translation.pairs())?;
     let subjects = configuration.subjects();
-    let linearizable = ClientGuarantee::Fresh.property(family.name);
+    let linearizable = ClientGuarantee::Fresh.property(protocol.name);
     let is_proved = configuration.proved().iter().any(|(name, _)| *name == linearizable);
     let is_judged = |name: &&str| !is_proved && subjects.iter().any(|(judged, _)| judged == name);
     let properties = ClientGuarantee::ALL.map(|guarantee| {
         // A read that a failover takes back was right at its time.
         let undone = (guarantee == ClientGuarantee::Fresh).then_some(UNDONE).filter(is_judged);
-        std::iter::once(guarantee.property(family.name)).chain(undone).collect::<Vec<_>>()
+        std::iter::once(guarantee.property(protocol.name)).chain(undone).collect::<Vec<_>>()
     });
     let all = properties.concat();
-    let mut decision = Decision::about(family, &configuration, &all)?;
+    let mut decision = Decision::about(protocol, &configuration, &all)?;
     decision.run(time, resources);
     // A second opinion: the scenarios that are made for this configuration.
     let kept: Vec<_> = all.iter().copied().filter(|name| decision.holds(name)).collect();

@@ -10,7 +10,7 @@ use holdfast_scenarios::decision::advice::{Cure, Search};
 use serde_json::{Value, json};
 
 use crate::ask::Answer;
-use crate::ask::guarantee::{ClientGuarantee, in_family};
+use crate::ask::guarantee::{ClientGuarantee, in_protocol};
 use crate::catalog::program;
 use crate::command::ask::guarantee::KEPT;
 use crate::command::ask::print::answer::{broken, put, width};
@@ -29,7 +29,9 @@ impl print::Deployment for Deployment<'_> {
 
     fn depends_on_gaps(&self, name: &str) -> bool {
         let gaps = self.basis.gaps.as_ref();
-        gaps.is_some_and(|it| it.certain.iter().all(|it| in_family(it, self.family.name) != name))
+        gaps.is_some_and(|it| {
+            it.certain.iter().all(|it| in_protocol(it, self.protocol.name) != name)
+        })
     }
 
     fn withholds(&self, name: &str) -> bool {
@@ -131,7 +133,7 @@ fn deciding(of: &Deployment<'_>, report: &Report<'_>, out: &mut dyn Write) -> Re
 
 /// Explains an exit code that differs from the one for a product's answer about writes.
 fn exit_code(report: &Report<'_>, status: Status, out: &mut dyn Write) -> Result<(), Failure> {
-    let kept = ClientGuarantee::Kept.property(report.family.name);
+    let kept = ClientGuarantee::Kept.property(report.protocol.name);
     let is_yes = report.answer(kept).is_yes();
     let is_asked = report.asked.contains(&kept);
     let differs = if is_yes {
@@ -204,7 +206,7 @@ fn known(
         }
         _ => "in a typical cluster".to_owned(),
     };
-    let is_of_writes = statement.name == ClientGuarantee::Kept.property(report.family.name);
+    let is_of_writes = statement.name == ClientGuarantee::Kept.property(report.protocol.name);
     if let Some(answer) = answer.filter(|_| is_violated) {
         let said = broken(report, answer);
         let is_failover = is_of_writes && said.ends_with(&format!("becomes {}", words.leader));

@@ -5,7 +5,7 @@
 use holdfast_cluster::{Environment, Tier, Verdict};
 use holdfast_contract::settings::checked::{Checked, CheckedDesign, Knob};
 
-use crate::catalog::{AnyScenario, Family};
+use crate::catalog::{AnyProtocol, AnyScenario};
 use crate::describe::faults;
 use crate::report::{cell, markdown_table};
 use crate::syntax::Syntax;
@@ -21,9 +21,9 @@ const FAULTS: Environment =
 
 /// A table for each guarantee, with the evidence for its properties. `nodes` is the default
 /// configuration of nodes.
-pub(super) fn guarantees(nodes: &Erased, family: &Family) -> String {
-    let (mut tables, single_replica) = (Vec::new(), family.single_replica_cases());
-    for guarantee in &family.guarantees {
+pub(super) fn guarantees(nodes: &Erased, protocol: &AnyProtocol) -> String {
+    let (mut tables, single_replica) = (Vec::new(), protocol.single_replica_cases());
+    for guarantee in &protocol.guarantees {
         let rows = guarantee.properties.iter().map(|property| {
             let name = property.name;
             let elsewhere = if guarantee.is_generated {
@@ -33,8 +33,8 @@ pub(super) fn guarantees(nodes: &Erased, family: &Family) -> String {
             } else {
                 "No quick scenario checks it."
             };
-            let explored = explored(family, name).unwrap_or_else(|| elsewhere.to_owned());
-            let evidence = proved(nodes, family, name).into_iter().chain([explored]);
+            let explored = explored(protocol, name).unwrap_or_else(|| elsewhere.to_owned());
+            let evidence = proved(nodes, protocol, name).into_iter().chain([explored]);
             let evidence = evidence.collect::<Vec<_>>().join(" ");
             [format!("`{name}`"), cell(property.sentence), cell(&evidence)]
         });
@@ -81,11 +81,11 @@ pub(super) fn limits(all: &[Vec<GivenUp>]) -> String {
     markdown_table(&["setting", "if", "given up (counterexample)"], 0..0, rows)
 }
 
-fn proved(nodes: &Erased, family: &Family, property: &str) -> Option<String> {
-    if let Some(theorem) = (family.proof)(nodes, property, &FAULTS, &[]) {
+fn proved(nodes: &Erased, protocol: &AnyProtocol, property: &str) -> Option<String> {
+    if let Some(theorem) = (protocol.proof)(nodes, property, &FAULTS, &[]) {
         return Some(format!("**Proved** for nodes by `{}`.", theorem.name));
     }
-    family.entries().find_map(|entry| {
+    protocol.entries().find_map(|entry| {
         let (_, theorem) = entry.proved().into_iter().find(|(name, _)| *name == property)?;
         Some(format!("Proved for the settings of `{}` by `{}`.", entry.name, theorem.name))
     })
@@ -93,14 +93,14 @@ fn proved(nodes: &Erased, family: &Family, property: &str) -> Option<String> {
 
 /// A sentence that counts the quick scenarios in which `property` holds. It names the one with the
 /// fewest changed settings, and among those the one with the most kinds of faults.
-fn explored(family: &Family, property: &str) -> Option<String> {
+fn explored(protocol: &AnyProtocol, property: &str) -> Option<String> {
     let holds = |entry: &&AnyScenario| {
         let mut claims = entry.claims.iter();
         entry.tier == Tier::Quick
             && entry.without().is_empty()
             && claims.any(|(of, verdict)| of.name == property && *verdict == Verdict::Holds)
     };
-    let holding: Vec<_> = family.entries().filter(holds).collect();
+    let holding: Vec<_> = protocol.entries().filter(holds).collect();
     let kinds = |entry: &AnyScenario| faults(&entry.environment).matches(", ").count();
     let entry = holding.iter().min_by_key(|of| (of.settings().len(), usize::MAX - kinds(of)))?;
     let others = match holding.len() - 1 {
@@ -113,14 +113,14 @@ fn explored(family: &Family, property: &str) -> Option<String> {
 
 /// A table with the function that implements each safeguard, and a scenario that fails without the
 /// safeguard.
-pub(super) fn safeguards(family: &Family, sources: &Syntax) -> String {
-    let without = family.settings.iter().filter_map(|it| it.find(WITHOUT));
+pub(super) fn safeguards(protocol: &AnyProtocol, sources: &Syntax) -> String {
+    let without = protocol.settings.iter().filter_map(|it| it.find(WITHOUT));
     let rows = without.flat_map(|it| it.names.iter().zip(&it.meanings)).map(|(name, about)| {
         let asked = format!("Safeguard::{})", String::from_iter(name.split('-').map(capitalised)));
         let place = sources.functions.iter().find(|function| function.body.contains(&asked));
         let place = place.map(|function| format!(" ({})", function.link())).unwrap_or_default();
         let mut without: Vec<_> =
-            family.entries().filter(|of| of.without().contains(name)).collect();
+            protocol.entries().filter(|of| of.without().contains(name)).collect();
         without.sort_by_key(|entry| entry.without().len());
         let counterexample = without.iter().find_map(|entry| {
             entry.claims.iter().rev().find_map(|(of, verdict)| {

@@ -8,7 +8,7 @@ mod types;
 
 use std::path::Path;
 
-use crate::catalog::{Family, families, family};
+use crate::catalog::{AnyProtocol, find_protocol, protocols};
 use crate::error::Failure;
 use crate::syntax::Syntax;
 use crate::vectors::SPECIFIED;
@@ -35,9 +35,9 @@ pub(super) fn specified(root: &Path, protocol: &str, words: &[String]) -> Result
         return Err(Failure::Usage(format!("nodes run no protocol called {protocol}")));
     };
     let sources = Syntax::read(root, &format!("models/{protocol}/src/machine"))?;
-    let families = families();
-    let family = family(&families, specified.family)?;
-    let deployment = family.deployment.as_ref().expect("nodes run it");
+    let protocols = protocols();
+    let definition = find_protocol(&protocols, specified.protocol)?;
+    let deployment = definition.deployment.as_ref().expect("nodes run it");
     let nodes = (deployment.read)(NODES, &[]).map_err(|it| Failure::Usage(it.to_string()))?;
     let linked = || Ok::<_, Failure>(Rules::of(&sources)?.with_examples(specified.examples(root)?));
     match words.split_first().map(|(part, rest)| (part.as_str(), rest)) {
@@ -49,13 +49,13 @@ pub(super) fn specified(root: &Path, protocol: &str, words: &[String]) -> Result
                 settings.filter_map(|of| Some(format!("`{} {}`", of.name, of.get(&nodes)?)));
             Ok(chosen.collect::<Vec<_>>().join(", ") + ".\n")
         }
-        Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(family, &nodes)),
-        Some(("guarantees", [])) => Ok(evidence::guarantees(&nodes, family)),
+        Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(definition, &nodes)),
+        Some(("guarantees", [])) => Ok(evidence::guarantees(&nodes, definition)),
         Some(("designs", [])) => Ok(evidence::designs(&deployment.checked)),
         Some(("limits", [])) => Ok(evidence::limits(&deployment.limits)),
         Some(("hazards", [])) => Ok(evidence::limits(&deployment.hazards)),
-        Some(("safeguards", [])) => Ok(evidence::safeguards(family, &sources)),
-        Some(("theorems", chosen)) => theorems::presented(family, chosen),
+        Some(("safeguards", [])) => Ok(evidence::safeguards(definition, &sources)),
+        Some(("theorems", chosen)) => theorems::presented(definition, chosen),
         Some(_) | None => Err(Failure::Usage(
             "a specification has a page, rules, defaults, settings, guarantees, designs, limits, hazards, safeguards and theorems"
                 .to_owned(),
@@ -65,8 +65,8 @@ pub(super) fn specified(root: &Path, protocol: &str, words: &[String]) -> Result
 
 /// The settings that "Other settings" must describe: each named value that differs from the default
 /// in `nodes`, and each setting whose values have no names, such as a number.
-fn other_settings(family: &Family, nodes: &Erased) -> Vec<String> {
-    let settings = family.settings.iter().flat_map(|table| &table.settings);
+fn other_settings(protocol: &AnyProtocol, nodes: &Erased) -> Vec<String> {
+    let settings = protocol.settings.iter().flat_map(|table| &table.settings);
     let mut others = Vec::new();
     // Safeguards have a table of their own, and the log below another protocol has its own
     // specification.

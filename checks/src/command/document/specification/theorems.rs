@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 
 use holdfast_prove::theorem::Theorem;
 
-use crate::catalog::Family;
+use crate::catalog::AnyProtocol;
 use crate::error::Failure;
 
-/// Summarises all theorems of `family`, in the order of `chosen`. Each theorem needs an entry
+/// Summarises all theorems of `protocol`, in the order of `chosen`. Each theorem needs an entry
 /// `NAME:PART,PART` there. A `PART` selects a statement to show by a piece of its text, with dashes
 /// for spaces.
-pub(super) fn presented(family: &Family, chosen: &[String]) -> Result<String, Failure> {
+pub(super) fn presented(protocol: &AnyProtocol, chosen: &[String]) -> Result<String, Failure> {
     let (mut text, mut told) = (Vec::new(), BTreeSet::new());
     let place = |name| chosen.iter().position(|word| word.split(':').next() == Some(name));
-    let mut theorems = family.theorems.to_vec();
+    let mut theorems = protocol.theorems.to_vec();
     theorems.sort_by_key(|theorem| place(theorem.name));
     for theorem in theorems {
         let (name, all) = (theorem.name, theorem.statements());
