@@ -13,10 +13,10 @@ use holdfast_check::bench::{Plan, Processes, table};
 fn main() -> ExitCode {
     let mut arguments: Vec<_> = std::env::args().skip(1).collect();
     // `cargo test --benches` only checks that it starts.
-    let Some(place) = arguments.iter().position(|argument| argument == "--bench") else {
+    let Some(index) = arguments.iter().position(|argument| argument == "--bench") else {
         return ExitCode::SUCCESS;
     };
-    arguments.remove(place);
+    arguments.remove(index);
     let processes = Processes::of(PathBuf::from(env!("CARGO_BIN_EXE_check")));
     for plan in plans(&arguments) {
         let report = plan.run(&processes, |task| eprintln!("{task}"));

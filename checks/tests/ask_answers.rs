@@ -48,7 +48,7 @@ fn the_answer_comes_first_then_what_to_change_and_then_the_story() {
     assert_eq!((asked.code, asked.err.as_str()), (1, ""), "{}", asked.out);
     let text = asked.out.replace('\n', " ");
     assert!(text.starts_with("PostgreSQL can lose acknowledged writes: a standby "), "{text}");
-    let places: Vec<_> = [
+    let locations: Vec<_> = [
         "To prevent it: synchronous_standby_names = 'FIRST 1 (a)'. Cost: ",
         "1. A client asks the primary to write x = 1.",
         "Lost: x = 1 was acknowledged, and the new primary does not have it.",
@@ -56,7 +56,7 @@ fn the_answer_comes_first_then_what_to_change_and_then_the_story() {
     .into_iter()
     .map(|part| text.find(part).unwrap_or_else(|| panic!("{part}: {}", asked.out)))
     .collect();
-    assert!(places.is_sorted(), "{places:?}: {}", asked.out);
+    assert!(locations.is_sorted(), "{locations:?}: {}", asked.out);
     let told = asked.out.lines().filter(|line| !line.contains(" reenact "));
     let widest = told.map(|line| line.chars().count()).max();
     assert!(widest <= Some(80) && asked.out.lines().count() <= 40, "{}", asked.out);

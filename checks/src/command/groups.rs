@@ -15,7 +15,7 @@ pub fn grouped(all: Command, groups: &[(&str, &[&str])]) -> Command {
         let commands = names.iter().chain(others).filter_map(|name| all.find_subcommand(name));
         let shown = commands.filter(|it| !it.is_hide_set()).zip(0..);
         let mut group = Command::new("group")
-            .subcommands(shown.map(|(command, place)| command.clone().display_order(place)))
+            .subcommands(shown.map(|(command, position)| command.clone().display_order(position)))
             .disable_help_subcommand(true)
             .max_term_width(100)
             .help_template("{subcommands}");

@@ -32,7 +32,7 @@ const PATIENCE: Duration = Duration::from_secs(3);
 const STATUS_GRACE: Duration = Duration::from_secs(12);
 
 /// The name of a property, and a path.
-type Place<'a> = (&'a str, Vec<usize>);
+type Position<'a> = (&'a str, Vec<usize>);
 
 pub(super) struct OpenScenario {
     pub(super) exhibit: Exhibit,
@@ -86,7 +86,10 @@ impl OpenScenario {
     }
 
     /// The shortest trace from the end of a path to the violation or witness of a property.
-    pub(super) fn search(self: &Arc<Self>, (name, path): Place<'_>) -> Result<Value, Unanswered> {
+    pub(super) fn search(
+        self: &Arc<Self>,
+        (name, path): Position<'_>,
+    ) -> Result<Value, Unanswered> {
         let (own, property) = (Arc::clone(self), self.property(name)?);
         self.paths.choices(&path).ok_or_else(|| no_path(&path))?;
         self.from_states.result(format!("{name} {path:?}"), GRACE, move |watch| {
@@ -112,7 +115,10 @@ impl OpenScenario {
     }
 
     /// The finding with which a path ends for a property, or null if it shows nothing about it.
-    pub(super) fn ending(self: &Arc<Self>, (name, path): Place<'_>) -> Result<Value, Unanswered> {
+    pub(super) fn ending(
+        self: &Arc<Self>,
+        (name, path): Position<'_>,
+    ) -> Result<Value, Unanswered> {
         let (case, property) = (&self.exhibit.case, self.property(name)?);
         let Some(trace) = case.cluster.retrace(&path, property) else { return Ok(Value::Null) };
         // Only a search shows that no way leads on from a state.
@@ -159,13 +165,13 @@ impl OpenScenario {
         Judgement::new(found, case.statements().map(|statement| (*statement, None)))
     }
 
-    /// Fetches the path `place` from Stateright's Explorer, which is started on first use.
-    pub(super) fn forward(&self, place: &str) -> Result<String, String> {
+    /// Fetches the path `position` from Stateright's Explorer, which is started on first use.
+    pub(super) fn forward(&self, position: &str) -> Result<String, String> {
         let failed = |error: io::Error| format!("Stateright's Explorer: {error}");
         let address =
             self.explorer.get_or_init(|| self.start_explorer().map_err(failed)).clone()?;
         let stream = TcpStream::connect(address).map_err(failed)?;
-        let (code, body) = holdfast_text::http::get(stream, place).map_err(failed)?;
+        let (code, body) = holdfast_text::http::get(stream, position).map_err(failed)?;
         if code == 200 { Ok(body) } else { Err(body) }
     }
 

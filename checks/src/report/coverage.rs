@@ -30,13 +30,13 @@ pub fn covered<'a: 'b, 'b>(
     let mut all: Vec<Covered<'a>> = Vec::new();
     for Outcome { entry, judgement } in outcomes {
         for (kind, steps) in &judgement.exploration.coverage {
-            let place = all.iter().position(|covered| covered.kind == *kind).unwrap_or_else(|| {
+            let index = all.iter().position(|covered| covered.kind == *kind).unwrap_or_else(|| {
                 all.push(Covered { kind: *kind, steps: 0, scenarios: Vec::new() });
                 all.len() - 1
             });
-            all[place].steps += steps;
+            all[index].steps += steps;
             if *steps > 0 {
-                all[place].scenarios.push(entry.name);
+                all[index].scenarios.push(entry.name);
             }
         }
     }

@@ -123,10 +123,10 @@ impl<'a> Diagnosed<'a> {
     fn mapping_of_the_input(&self) -> Option<String> {
         let step = self.culprit().filter(|_| self.difference.gravity == Gravity::Proof)?;
         let variant = step.trigger.variants().into_iter().next()?;
-        let places =
+        let locations =
             self.locator.naming(self.difference.entry.protocol, "proof/refinement", &variant);
-        let places = Some(places.join("; ")).filter(|it| !it.is_empty())?;
-        Some(format!("The refinement mapping reads `{variant}` in {places}."))
+        let locations = Some(locations.join("; ")).filter(|it| !it.is_empty())?;
+        Some(format!("The refinement mapping reads `{variant}` in {locations}."))
     }
 
     fn describe(&self, step: &StepReport, text: &mut Text) {

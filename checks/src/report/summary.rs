@@ -293,7 +293,7 @@ pub(crate) fn in_full(
         judged.map(|judged| rule(&judged.statement)),
         judged.and_then(|judged| served(judged.statement.name)),
         Some(format!("Scenario: {} ({}): {}", entry.name, entry.protocol, entry.question)),
-        remarks.locator.row(entry).map(|place| format!("Row: {place}")),
+        remarks.locator.row(entry).map(|location| format!("Row: {location}")),
         Some(format!("Configuration: {}", configuration(entry.settings()))),
     ];
     lines.iter().flatten().try_for_each(|line| indented(line, width, out))?;
@@ -349,11 +349,12 @@ fn listed(
     }
     for (difference, others) in groups.iter().take(MOST_LISTED) {
         let (entry, diagnosed) = (difference.entry, Diagnosed::of(difference, locator));
-        let place = locator.row(entry).map_or_else(String::new, |place| format!(" ({place})"));
+        let location =
+            locator.row(entry).map_or_else(String::new, |location| format!(" ({location})"));
         let others =
             if *others == 0 { String::new() } else { format!(" and {} more", thousands(*others)) };
         indented(
-            &format!("{}, in {}{place}{others}", diagnosed.headline(), entry.name),
+            &format!("{}, in {}{location}{others}", diagnosed.headline(), entry.name),
             width,
             out,
         )?;

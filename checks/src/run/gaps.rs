@@ -57,7 +57,8 @@ impl Gap {
     }
 
     fn remedy(&self, locator: &dyn Locate) -> String {
-        let at = |place: Option<String>| place.map(|it| format!(", at {it}")).unwrap_or_default();
+        let at =
+            |location: Option<String>| location.map(|it| format!(", at {it}")).unwrap_or_default();
         match (self.stage, &self.form) {
             (Deliverer::Scenarios, _) => {
                 let table = locator.path(self.protocol, "scenarios").map(|it| format!(" to {it}"));
@@ -71,7 +72,7 @@ impl Gap {
                 format!("Add a single-replica scenario in which the timer is armed{cases}.")
             }
             (Deliverer::SingleReplica, form @ (Form::Message(_) | Form::Field { .. })) => {
-                let places = match form {
+                let locations = match form {
                     Form::Field { field, .. } => locator.naming(
                         self.protocol,
                         "single_replica",
@@ -79,11 +80,11 @@ impl Gap {
                     ),
                     Form::Message(_) | Form::Timer(_) => Vec::new(),
                 };
-                if places.is_empty() {
+                if locations.is_empty() {
                     let inputs = at(locator.function(self.protocol, "single_replica", "inputs"));
                     return format!("Let the simulated peers send it, in `Peers::inputs`{inputs}.");
                 }
-                format!("Let the simulated peers vary the field, in {}.", places.join(" or "))
+                format!("Let the simulated peers vary the field, in {}.", locations.join(" or "))
             }
         }
     }

@@ -68,8 +68,8 @@ impl Admission {
                 is_long: length.is_some(),
             })
             .or_default();
-        let place = waiting.partition_point(|(other, _)| other.deadline <= wanted.deadline);
-        waiting.insert(place, (wanted, length.unwrap_or(0)));
+        let index = waiting.partition_point(|(other, _)| other.deadline <= wanted.deadline);
+        waiting.insert(index, (wanted, length.unwrap_or(0)));
         None
     }
 

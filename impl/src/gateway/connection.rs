@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::Config;
 use super::budget::{OWN, Share, Usage};
-use super::pipeline::{Pipeline, Place};
+use super::pipeline::{CommandNumber, Pipeline};
 use super::unsupported::Unsupported;
 use crate::config::{Rights, Users};
 use crate::native::Failure;
@@ -301,7 +301,7 @@ impl<S: Read + Write> Connection<S> {
 
     /// Reserves room for a response that was postponed. Returns the place of its command if there
     /// is enough.
-    pub(super) fn reserve(&mut self) -> Option<Place> {
+    pub(super) fn reserve(&mut self) -> Option<CommandNumber> {
         let (place, length) = self.pipeline.postponed()?;
         let fits = length <= self.reserved || self.takes(length);
         // A connection that waits keeps no room, so that two never wait for each other.

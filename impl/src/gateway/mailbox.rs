@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use holdfast_models::vocabulary::{ClientId, Key, LogPosition, Map, ReplicaId, Reply};
 
-use super::pipeline::Place;
+use super::pipeline::CommandNumber;
 use crate::hosted::{Found, Listed};
 use crate::redis::command::{Inspection, Ran};
 use crate::submission::{Announcer, Submitter};
@@ -47,7 +47,7 @@ pub(super) struct Scan {
 /// A command that waits for the local store.
 pub(super) struct Looking {
     pub(super) connection: u64,
-    pub(super) place: Place,
+    pub(super) place: CommandNumber,
     pub(super) look: Inspection,
     /// The position that the store must have applied, if there is a log.
     pub(super) needed: LogPosition,

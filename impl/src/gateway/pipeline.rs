@@ -51,9 +51,9 @@ const WATCH: &str = "watch";
 
 /// The number of a command, counted from the start of its connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Place(pub(super) u64);
+pub(super) struct CommandNumber(pub(super) u64);
 
-impl Place {
+impl CommandNumber {
     /// The placeholder for an operation that belongs to no command.
     pub(super) const NONE: Self = Self(0);
 }
@@ -170,13 +170,13 @@ struct Running {
 /// The work for a command that starts.
 pub(super) enum Start {
     /// Execute these operations.
-    Ask(Place, Vec<Operation>),
+    Ask(CommandNumber, Vec<Operation>),
     /// Answer a command about the connection or the node.
-    Connection(Place, Local, Arguments),
+    Connection(CommandNumber, Local, Arguments),
     /// Read the local store.
-    Look(Place, Inspection),
+    Look(CommandNumber, Inspection),
     /// Execute a transaction, until this deadline if it has one already.
-    Transaction(Place, Box<Transaction>, Room, Option<Instant>),
+    Transaction(CommandNumber, Box<Transaction>, Room, Option<Instant>),
     /// Nothing: the command is answered.
     Answered,
 }
@@ -204,7 +204,7 @@ impl Pipeline {
     }
 
     /// Whether the command is an update that names its predecessor.
-    pub(super) fn is_chained(&self, place: Place) -> bool {
+    pub(super) fn is_chained(&self, place: CommandNumber) -> bool {
         let stage = self.index(place).and_then(|at| self.entries.get(at)).map(|it| &it.stage);
         matches!(stage, Some(Stage::Running(running)) if self.chains(&running.task))
     }
@@ -271,7 +271,7 @@ impl Pipeline {
         self.settle();
         self.read_again();
         let at = self.next_start()?;
-        let place = Place(self.first + at as u64);
+        let place = CommandNumber(self.first + at as u64);
         let Entry { name, stage, reserved, again, overlaps, marks, found, revealed, .. } =
             &mut self.entries[at];
         let Stage::New(plan, deadline) = std::mem::replace(stage, Stage::Looking) else {
@@ -363,7 +363,7 @@ impl Pipeline {
     }
 
     /// Lets a command start again, with this plan.
-    pub(super) fn restart(&mut self, place: Place, plan: Plan, deadline: Option<Instant>) {
+    pub(super) fn restart(&mut self, place: CommandNumber, plan: Plan, deadline: Option<Instant>) {
         if let Some(stage) = self.stage(place).filter(|stage| !matches!(stage, Stage::Answered(..)))
         {
             *stage = Stage::New(plan, deadline);
@@ -371,7 +371,12 @@ impl Pipeline {
     }
 
     /// Takes back a transaction, until there is room for a response of this length.
-    pub(super) fn postpone(&mut self, place: Place, transaction: Box<Transaction>, length: usize) {
+    pub(super) fn postpone(
+        &mut self,
+        place: CommandNumber,
+        transaction: Box<Transaction>,
+        length: usize,
+    ) {
         if let Some(stage) = self.stage(place) {
             *stage = Stage::Postponed(Plan::Transaction(transaction), length);
         }
@@ -380,7 +385,7 @@ impl Pipeline {
     /// Handles the answer to one operation of a command. Returns its next work, if there is more.
     pub(super) fn answer(
         &mut self,
-        place: Place,
+        place: CommandNumber,
         index: usize,
         answered: Answered,
     ) -> Option<Vec<Operation>> {
@@ -403,18 +408,18 @@ impl Pipeline {
     }
 
     /// The first command, if it waits for room, with the bytes that its response may take.
-    pub(super) fn postponed(&self) -> Option<(Place, usize)> {
+    pub(super) fn postponed(&self) -> Option<(CommandNumber, usize)> {
         let stage = &self.entries.front()?.stage;
         if let Stage::Postponed(_, length) = stage {
-            return Some((Place(self.first), *length));
+            return Some((CommandNumber(self.first), *length));
         }
         let Stage::Running(running) = stage else { return None };
-        (running.missing == 0).then_some((Place(self.first), running.weight))
+        (running.missing == 0).then_some((CommandNumber(self.first), running.weight))
     }
 
     /// Resumes a command that has all its answers and room for its response. Returns its next
     /// operations, if any.
-    pub(super) fn resume(&mut self, place: Place) -> Option<Vec<Operation>> {
+    pub(super) fn resume(&mut self, place: CommandNumber) -> Option<Vec<Operation>> {
         let at = self.index(place)?;
         let Entry { stage, reserved, overlaps, revealed, .. } = self.entries.get_mut(at)?;
         if let Stage::Postponed(plan, length) = stage {
@@ -462,7 +467,12 @@ impl Pipeline {
     /// The time from which the deadline of a command's next operations counts. It begins anew with
     /// each round of a command that has very many keys, and if the command `has_waited` for its
     /// client to read.
-    pub(super) fn since(&mut self, place: Place, has_waited: bool, now: Instant) -> Instant {
+    pub(super) fn since(
+        &mut self,
+        place: CommandNumber,
+        has_waited: bool,
+        now: Instant,
+    ) -> Instant {
         let Some(Stage::Running(running)) = self.stage(place) else { return now };
         if has_waited || running.task.keys() > RUNNING {
             running.since = now;
@@ -471,13 +481,18 @@ impl Pipeline {
     }
 
     /// The causal context that a command names, if it does.
-    pub(super) fn known(&mut self, place: Place) -> Option<&Context> {
+    pub(super) fn known(&mut self, place: CommandNumber) -> Option<&Context> {
         let Stage::Running(running) = self.stage(place)? else { return None };
         running.task.known()
     }
 
     /// Notes the key and the causal context of a command's next answer.
-    pub(super) fn show(&mut self, place: Place, shown: (Key, Context), answered: &Answered) {
+    pub(super) fn show(
+        &mut self,
+        place: CommandNumber,
+        shown: (Key, Context),
+        answered: &Answered,
+    ) {
         if let Some(Stage::Running(running)) = self.stage(place) {
             running.task.show(&shown.1);
             running.shown.extend(running.task.reveals(answered).then_some(shown));
@@ -486,7 +501,7 @@ impl Pipeline {
 
     /// Notes the log position of a command's next answer, and whether that answer may be
     /// stale.
-    pub(super) fn see(&mut self, place: Place, position: LogPosition, is_stale: bool) {
+    pub(super) fn see(&mut self, place: CommandNumber, position: LogPosition, is_stale: bool) {
         if let Some(Stage::Running(running)) = self.stage(place) {
             running.task.see(position);
             if is_stale {
@@ -496,16 +511,16 @@ impl Pipeline {
     }
 
     /// Answers a command that needs no operations.
-    pub(super) fn respond(&mut self, place: Place, response: Response, ending: Ending) {
+    pub(super) fn respond(&mut self, place: CommandNumber, response: Response, ending: Ending) {
         if let Some(stage) = self.stage(place) {
             *stage = Stage::Answered(response, ending);
         }
     }
 
     /// The command that waits for followers, and its deadline. There is at most one, the first.
-    pub(super) fn waiting(&self) -> Option<(Place, Wait, Option<Instant>)> {
+    pub(super) fn waiting(&self) -> Option<(CommandNumber, Wait, Option<Instant>)> {
         let Stage::Waiting(wait, until) = self.entries.front()?.stage else { return None };
-        Some((Place(self.first), wait, until))
+        Some((CommandNumber(self.first), wait, until))
     }
 
     /// Whether the connection only waits for followers, without a deadline.
@@ -558,18 +573,18 @@ impl Pipeline {
         }
     }
 
-    fn stage(&mut self, place: Place) -> Option<&mut Stage> {
+    fn stage(&mut self, place: CommandNumber) -> Option<&mut Stage> {
         let at = self.index(place)?;
         self.entries.get_mut(at).map(|entry| &mut entry.stage)
     }
 
-    fn index(&self, place: Place) -> Option<usize> {
+    fn index(&self, place: CommandNumber) -> Option<usize> {
         usize::try_from(place.0.checked_sub(self.first)?).ok()
     }
 }
 
 /// The stage of a task after its first step, and the work for it.
-fn begun(mut task: Task, place: Place, since: Instant) -> (Stage, Option<Start>) {
+fn begun(mut task: Task, place: CommandNumber, since: Instant) -> (Stage, Option<Start>) {
     match task.begin() {
         Step::Ask(operations) => {
             let (answers, missing) = (vec![None; operations.len()], operations.len());

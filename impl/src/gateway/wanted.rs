@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use holdfast_models::vocabulary::{Context, Key, Operation, Outcome, RequestOptions, Token};
 
-use super::pipeline::Place;
+use super::pipeline::CommandNumber;
 use crate::hosted::Found;
 use crate::native::Failure;
 use crate::redis::command::{Answered, Updated};
@@ -13,20 +13,20 @@ use crate::redis::command::{Answered, Updated};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Owner {
     pub(super) connection: u64,
-    pub(super) place: Place,
+    pub(super) place: CommandNumber,
     pub(super) index: usize,
 }
 
 impl Owner {
     /// No connection has this number. The result is dropped.
-    pub(super) const NONE: Self = Self { connection: 0, place: Place::NONE, index: 0 };
+    pub(super) const NONE: Self = Self { connection: 0, place: CommandNumber::NONE, index: 0 };
 
     /// The owner of the operations of the [sweep](super::sweep).
     pub(super) const SWEEP: Self = Self { index: 1, ..Self::NONE };
 
     /// The owner of the operations of a [lane](super::lanes). No connection has this number either.
     pub(super) const fn of_lane(index: usize) -> Self {
-        Self { connection: u64::MAX, place: Place::NONE, index }
+        Self { connection: u64::MAX, place: CommandNumber::NONE, index }
     }
 
     pub(super) const fn is_lane(self) -> bool {

@@ -20,7 +20,7 @@ use super::counters::{Counter, Counters};
 use super::lanes::Lanes;
 use super::mailbox::{Looking, Mailbox, Notification, Scan};
 use super::native::Native;
-use super::pipeline::{Place, ReadOrder, Start};
+use super::pipeline::{CommandNumber, ReadOrder, Start};
 use super::requests::Requests;
 use super::scans::Looks;
 use super::sweep::Sweep;
@@ -321,7 +321,7 @@ impl Work {
         job_id: JobId,
         ended: Ended,
     ) {
-        let (place, pipeline) = (Place(job_id.command), &mut connection.pipeline);
+        let (place, pipeline) = (CommandNumber(job_id.command), &mut connection.pipeline);
         match ended {
             Ended::Answered(response, seen, updated) => {
                 self.note(&mut connection.session, seen, updated);
@@ -351,7 +351,7 @@ impl Work {
     fn ask(
         &mut self,
         connection: &mut Connection<impl Read + Write>,
-        place: Place,
+        place: CommandNumber,
         operations: Vec<Operation>,
         now: Instant,
     ) {

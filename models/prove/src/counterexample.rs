@@ -55,9 +55,9 @@ impl Names<'_> {
             let orders = self.orders.iter().filter(|(of, _)| *of == sort);
             orders.flat_map(|(_, pairs)| pairs).filter(|pair| pair[1] == element).count()
         };
-        let place = (below(element), element);
+        let index = (below(element), element);
         let all = 0..self.found.structure.sizes[sort];
-        let number = all.filter(|other| (below(*other), *other) <= place).count();
+        let number = all.filter(|other| (below(*other), *other) <= index).count();
         format!("{} {number}", spaced(self.solver.vocabulary.sorts[sort]))
     }
 

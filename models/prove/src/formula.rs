@@ -153,8 +153,8 @@ impl Formula {
     #[must_use]
     pub fn replace(&self, from: &[Term], to: &[Term]) -> Self {
         let replaced = |term: &Term| {
-            let place = from.iter().position(|known| known.variable == term.variable);
-            let Some(new) = place.map(|place| to[place]) else { return *term };
+            let index = from.iter().position(|known| known.variable == term.variable);
+            let Some(new) = index.map(|index| to[index]) else { return *term };
             assert!(
                 term.function.is_none() || new.function.is_none(),
                 "a function of a function: name the inner one with a variable"

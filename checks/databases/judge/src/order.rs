@@ -1,12 +1,12 @@
 //! Sorting functions that all callers share, so that the sorting code is compiled only once.
 
 /// Sorts indices stably by a key of two numbers.
-pub(crate) fn by_key(places: &mut [usize], key: &dyn Fn(usize) -> (u64, u64)) {
+pub(crate) fn by_key(indices: &mut [usize], key: &dyn Fn(usize) -> (u64, u64)) {
     let mut keyed: Vec<((u64, u64), usize, usize)> =
-        places.iter().enumerate().map(|(at, place)| (key(*place), at, *place)).collect();
+        indices.iter().enumerate().map(|(at, index)| (key(*index), at, *index)).collect();
     keyed.sort_unstable();
-    for (place, (.., sorted)) in places.iter_mut().zip(keyed) {
-        *place = sorted;
+    for (index, (.., sorted)) in indices.iter_mut().zip(keyed) {
+        *index = sorted;
     }
 }
 

@@ -113,12 +113,12 @@ impl Recording {
     pub fn history(&self) -> History {
         let events = self.events.lock().unwrap_or_else(PoisonError::into_inner);
         let mut history = History { is_one_line: true, ..History::timed("recorded by a test") };
-        let mut places = vec![0; events.len()];
+        let mut indices = vec![0; events.len()];
         let value = |value: &Option<String>| value.as_deref().map_or(Value::Nil, Value::text);
         for (at, event) in events.iter().enumerate() {
             match event {
                 Event::Begin { client, function, key, input } => {
-                    places[at] = history.operations.len();
+                    indices[at] = history.operations.len();
                     history.operations.push(Operation {
                         process: client.to_string().into(),
                         session: 0,
@@ -137,7 +137,7 @@ impl Recording {
                     });
                 }
                 Event::End { begin, end } => {
-                    let operation = &mut history.operations[places[*begin]];
+                    let operation = &mut history.operations[indices[*begin]];
                     operation.returned = Some(at as u64);
                     operation.lines.1 = Some(at as u32 + 1);
                     operation.outcome = match end {

@@ -39,8 +39,8 @@ impl Seeding {
             }
             let mut is_less = false;
             for error in errors(&built) {
-                let mut places = error.places.iter();
-                is_less |= places.any(|(file, bytes)| sources.refuse(file, *bytes, &mut refused));
+                let mut sites = error.sites.iter();
+                is_less |= sites.any(|(file, bytes)| sources.refuse(file, *bytes, &mut refused));
             }
             if !is_less {
                 return Err(format!("the copy does not compile:\n{}", first_error(&built)));
@@ -62,7 +62,7 @@ pub fn first_error(built: &Output) -> String {
 struct Error {
     /// The source spans of the error: first the primary span, then the secondary spans, nearest
     /// first.
-    places: Vec<(PathBuf, (usize, usize))>,
+    sites: Vec<(PathBuf, (usize, usize))>,
     said: String,
 }
 
@@ -78,14 +78,14 @@ fn error(message: &Value) -> Option<Error> {
     }
     let spans = message["spans"].as_array()?;
     let offset = |span: &Value, name: &str| usize::try_from(span[name].as_u64()?).ok();
-    let place = |span: &Value| {
+    let site = |span: &Value| {
         let bytes = (offset(span, "byte_start")?, offset(span, "byte_end")?);
         Some((span["file_name"].as_str()?.into(), bytes))
     };
     let (wrong, reasons): (Vec<_>, Vec<_>) =
         spans.iter().partition(|span| span["is_primary"] == true);
-    let places: Vec<_> =
-        wrong.into_iter().chain(reasons.into_iter().rev()).filter_map(place).collect();
+    let sites: Vec<_> =
+        wrong.into_iter().chain(reasons.into_iter().rev()).filter_map(site).collect();
     let said = message["rendered"].as_str().unwrap_or_default().to_owned();
-    (!places.is_empty()).then_some(Error { places, said })
+    (!sites.is_empty()).then_some(Error { sites, said })
 }

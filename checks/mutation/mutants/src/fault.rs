@@ -43,12 +43,12 @@ impl Fault {
     }
 }
 
-/// A place in a source that holds mutants, as byte offsets.
+/// A site in a source that holds mutants, as byte offsets.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Place {
+pub(crate) struct Site {
     pub(crate) start: usize,
     pub(crate) end: usize,
-    /// Several places may have the same offsets.
+    /// Several sites may have the same offsets.
     pub(crate) operator: String,
 }
 
@@ -62,7 +62,7 @@ pub(crate) struct Edit {
     pub(crate) listed: Option<String>,
 }
 
-/// The source with `edits`. Those at the same place stay in their order.
+/// The source with `edits`. Those at the same site stay in their order.
 pub(crate) fn edited(text: &str, edits: &[Edit]) -> String {
     let mut edits: Vec<_> = edits.iter().collect();
     edits.sort_by_key(|edit| edit.start);
@@ -107,9 +107,9 @@ mod tests {
         let edits = [edit(3, 3, "less(1, "), edit(4, 7, ", "), edit(8, 8, ")")];
         let new = edited(text, &edits);
         assert_eq!(new, "if less(1, a, b) { c }");
-        for place in ["if", "{ c", "}"] {
-            let there = new.find(place).expect("it is kept");
-            assert_eq!(Some(original(&edits, there).0), text.find(place), "{place}");
+        for site in ["if", "{ c", "}"] {
+            let there = new.find(site).expect("it is kept");
+            assert_eq!(Some(original(&edits, there).0), text.find(site), "{site}");
         }
         let (at, edit) = original(&edits, new.find("less").expect("it is added"));
         assert_eq!((at, edit.map(|edit| &*edit.text)), (3, Some("less(1, ")));

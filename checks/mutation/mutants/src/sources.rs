@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::derive::derive;
-use crate::fault::{Edit, Fault, Place, edited, original};
+use crate::fault::{Edit, Fault, Site, edited, original};
 use crate::written::{Functions, Written};
 
 /// The number of switch ids reserved for each file, so that editing one file does not renumber and
@@ -26,17 +26,17 @@ pub struct Seeding {
     switches: String,
 }
 
-/// The places that the compiler refuses to switch, for each file. They are valid for a text of this
+/// The sites that the compiler refuses to switch, for each file. They are valid for a text of this
 /// length.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Refused(BTreeMap<PathBuf, (usize, BTreeSet<Place>)>);
+pub(crate) struct Refused(BTreeMap<PathBuf, (usize, BTreeSet<Site>)>);
 
 /// A source with switches.
 struct Source {
     text: String,
     edits: Vec<Edit>,
-    /// The places with their operators, also those of handwritten mutants.
-    places: BTreeSet<Place>,
+    /// The sites with their operators, also those of handwritten mutants.
+    sites: BTreeSet<Site>,
 }
 
 /// All sources with switches.
@@ -50,15 +50,15 @@ pub struct Sources {
 }
 
 impl Refused {
-    fn of(&self, file: &Path, text: &str) -> BTreeSet<Place> {
+    fn of(&self, file: &Path, text: &str) -> BTreeSet<Site> {
         let known = self.0.get(file).filter(|(length, _)| *length == text.len());
-        known.map(|(_, places)| places.clone()).unwrap_or_default()
+        known.map(|(_, sites)| sites.clone()).unwrap_or_default()
     }
 
-    fn add(&mut self, file: &Path, text: &str, place: Place) {
-        let mut places = self.of(file, text);
-        places.insert(place);
-        self.0.insert(file.to_owned(), (text.len(), places));
+    fn add(&mut self, file: &Path, text: &str, site: Site) {
+        let mut sites = self.of(file, text);
+        sites.insert(site);
+        self.0.insert(file.to_owned(), (text.len(), sites));
     }
 }
 
@@ -120,28 +120,28 @@ impl Sources {
         first: u32,
         is_handler: bool,
         listed: impl Iterator<Item = &'a Written>,
-        refused: &BTreeSet<Place>,
+        refused: &BTreeSet<Site>,
     ) -> Result<(), String> {
         let syntax =
             syn::parse_file(&text).map_err(|error| format!("{}: {error}", file.display()))?;
-        let (mut edits, mut places, mut next) = (Vec::new(), BTreeSet::new(), first);
+        let (mut edits, mut sites, mut next) = (Vec::new(), BTreeSet::new(), first);
         if is_handler {
             let switched = derive(file, &text, &syntax, first, refused);
-            for (fault, place) in switched.faults.into_iter().zip(switched.places) {
+            for (fault, site) in switched.faults.into_iter().zip(switched.sites) {
                 self.faults.insert(next, fault);
-                places.insert(place);
+                sites.insert(site);
                 next += 1;
             }
-            places.extend(switched.counters);
+            sites.extend(switched.counters);
             edits = switched.edits;
         }
         let functions = Functions::of(&text, &syntax);
         for listed in listed {
             let fault = functions.fault(listed);
             match functions.switched(listed, next) {
-                Ok((more, place)) if !refused.contains(&place) => {
+                Ok((more, site)) if !refused.contains(&site) => {
                     self.faults.insert(next, fault);
-                    places.insert(place);
+                    sites.insert(site);
                     edits.extend(more);
                     next += 1;
                 }
@@ -151,7 +151,7 @@ impl Sources {
         if next - first > BLOCK {
             return Err(format!("{}: more than {BLOCK} faults", file.display()));
         }
-        self.files.insert(file.to_owned(), Source { text, edits, places });
+        self.files.insert(file.to_owned(), Source { text, edits, sites });
         Ok(())
     }
 
@@ -175,16 +175,16 @@ impl Sources {
         let (end, _) = original(&source.edits, end);
         let known = refused.of(file, &source.text);
         let listed = edit.and_then(|edit| edit.listed.as_ref());
-        let is_possible = |place: &&Place| {
+        let is_possible = |site: &&Site| {
             let is_there = match listed {
-                Some(listed) => place.operator == *listed,
-                None => place.start <= start && end <= place.end,
+                Some(listed) => site.operator == *listed,
+                None => site.start <= start && end <= site.end,
             };
-            is_there && !known.contains(place)
+            is_there && !known.contains(site)
         };
-        let around = source.places.iter().filter(is_possible);
-        let Some(place) = around.min_by_key(|place| place.end - place.start) else { return false };
-        refused.add(file, &source.text, place.clone());
+        let around = source.sites.iter().filter(is_possible);
+        let Some(site) = around.min_by_key(|site| site.end - site.start) else { return false };
+        refused.add(file, &source.text, site.clone());
         true
     }
 }

@@ -13,7 +13,7 @@ use serde::Deserialize;
 use syn::visit::Visit;
 use syn::{Block, File, ImplItemFn, ItemFn, Signature};
 
-use crate::fault::{Edit, Fault, Place};
+use crate::fault::{Edit, Fault, Site};
 
 /// A handwritten mutant, which replaces one piece of text in a source file.
 #[derive(Clone, Debug, Deserialize)]
@@ -87,10 +87,10 @@ impl<'a> Functions<'a> {
     /// A handwritten mutant, with the function that it changes first. Outside functions it has the
     /// name of its file.
     pub(crate) fn fault(&self, listed: &Written) -> Fault {
-        let (place, _) = difference(self.text, listed).unwrap_or((0..self.text.len(), ""));
-        let around = self.bodies.iter().find(|body| body.range.contains(&place.start));
+        let (site, _) = difference(self.text, listed).unwrap_or((0..self.text.len(), ""));
+        let around = self.bodies.iter().find(|body| body.range.contains(&site.start));
         let stem = || listed.file.file_stem().unwrap_or_default().display().to_string();
-        let Range { start, end } = around.map_or(place, |body| body.range.clone());
+        let Range { start, end } = around.map_or(site, |body| body.range.clone());
         let line = |at: usize| self.text[..at].matches('\n').count() + 1;
         Fault {
             id: listed.id.clone(),
@@ -110,7 +110,7 @@ impl<'a> Functions<'a> {
         &self,
         listed: &Written,
         number: u32,
-    ) -> Result<(Vec<Edit>, Place), Unswitchable> {
+    ) -> Result<(Vec<Edit>, Site), Unswitchable> {
         let changed = self.changed(listed)?;
         let Range { start, end } = changed.first().ok_or("it changes nothing")?.0.range.clone();
         let mut edits = Vec::new();
@@ -123,7 +123,7 @@ impl<'a> Functions<'a> {
             edits.push(Edit { start: at, end: at, text, listed: Some(listed.id.clone()) });
         }
         // A name of its own, since several mutants may change one function.
-        Ok((edits, Place { start, end, operator: listed.id.clone() }))
+        Ok((edits, Site { start, end, operator: listed.id.clone() }))
     }
 
     /// The function bodies that the mutant changes, each with its new text.

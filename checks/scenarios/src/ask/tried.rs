@@ -122,11 +122,11 @@ pub(super) fn tried_among(
             let is_alike = of.judged[0].is_shared_invariant() == property.is_shared_invariant();
             is_alike && of.environment == environment && of.clients == clients
         };
-        let place = found.iter().position(is_same).unwrap_or(found.len());
-        if place == found.len() {
+        let index = found.iter().position(is_same).unwrap_or(found.len());
+        if index == found.len() {
             found.push(Tried { scenarios: Vec::new(), environment, clients, judged: Vec::new() });
         }
-        found[place].learn(way.scenario, property);
+        found[index].learn(way.scenario, property);
     }
     Ok(found.into_iter().map(|tried| tried.attempt(question)).collect())
 }

@@ -177,8 +177,8 @@ impl Pages {
     #[must_use]
     pub fn stale(&self, protocols: &[AnyProtocol], mut outcomes: Vec<Outcome<'_>>) -> Vec<Stale> {
         // Sort by the catalog, so that the text does not depend on which search finished first.
-        let places: BTreeMap<_, _> = entries(protocols).map(|entry| entry.name).zip(0..).collect();
-        outcomes.sort_by_key(|outcome| places.get(outcome.entry.name));
+        let indices: BTreeMap<_, _> = entries(protocols).map(|entry| entry.name).zip(0..).collect();
+        outcomes.sort_by_key(|outcome| indices.get(outcome.entry.name));
         let stale = |(page, generators): (&Page, &Vec<Generator>)| {
             let written: Vec<_> = generators
                 .iter()

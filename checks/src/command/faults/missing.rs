@@ -31,19 +31,19 @@ pub(super) struct Questions {
     known: BTreeMap<Vec<String>, Option<Vec<&'static str>>>,
     nearby: Vec<Nearby>,
     /// The violations in variations of the scenarios that also occur without a mutant.
-    violated: Vec<Place>,
+    violated: Vec<ViolationId>,
 }
 
 /// Identifies a property in a variation of a scenario. It is passed to and from the mutant's
 /// process.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct ViolationId {
     configuration: usize,
     scenario: usize,
     property: String,
 }
 
-impl Place {
+impl ViolationId {
     fn told(&self) -> String {
         format!("{}/{}/{}", self.configuration, self.scenario, self.property)
     }
@@ -57,9 +57,9 @@ impl Place {
     }
 }
 
-/// Prints the first violation in a variation that is not `known`, as a [`Place`] and as a scenario
-/// called `name`.
-pub(super) fn seek(name: &str, known: &[Place], out: &mut dyn Write) -> Result<(), Failure> {
+/// Prints the first violation in a variation that is not `known`, as a [`ViolationId`] and as a
+/// scenario called `name`.
+pub(super) fn seek(name: &str, known: &[ViolationId], out: &mut dyn Write) -> Result<(), Failure> {
     for (configuration, nearby) in Nearby::each(&protocols())?.iter().enumerate() {
         let here = known.iter().filter(|place| place.configuration == configuration);
         let mut known: Vec<_> =
@@ -68,7 +68,7 @@ pub(super) fn seek(name: &str, known: &[Place], out: &mut dyn Write) -> Result<(
             let Broken { scenario: case, property, .. } = broken;
             let property = property.to_owned();
             if let Some(scenario) = nearby.scenario(name, &broken) {
-                let place = Place { configuration, scenario: case, property };
+                let place = ViolationId { configuration, scenario: case, property };
                 writeln!(out, "{}\n{scenario}", place.told())?;
                 return Ok(());
             }
@@ -118,7 +118,7 @@ impl Questions {
                 command.current_dir(&self.folder).output().map_err(about(&faulty.program))?;
             let told = String::from_utf8_lossy(&sought.stdout);
             let Some((place, scenario)) = told.split_once('\n') else { return Ok(None) };
-            let place = Place::read(place)?;
+            let place = ViolationId::read(place)?;
             let nearby = self.nearby.get(place.configuration);
             if nearby.is_some_and(|nearby| !nearby.violates(place.scenario, &place.property)) {
                 return Ok(Some(without_the_fault(scenario)));

@@ -24,7 +24,7 @@ mod package;
 mod scripts;
 mod searches;
 
-use missing::{Place, Questions, seek};
+use missing::{Questions, ViolationId, seek};
 use package::{Mutant, Package};
 use searches::Searches;
 
@@ -67,8 +67,8 @@ pub struct Faults {
     #[arg(long, value_name = "NAME", hide = true)]
     seek: Option<String>,
     /// What is violated without the fault, too.
-    #[arg(long, value_name = "PLACE", hide = true, value_parser = Place::read)]
-    known: Vec<Place>,
+    #[arg(long, value_name = "PLACE", hide = true, value_parser = ViolationId::read)]
+    known: Vec<ViolationId>,
 }
 
 impl Faults {

@@ -103,12 +103,12 @@ impl GeneratedResult {
     /// Names the features that never took effect, if there are any, and where to help them.
     pub(crate) fn never_acting(&self, locator: &dyn Locate) -> Option<String> {
         let features = Some(self.coverage.never_acting.join(", ")).filter(|it| !it.is_empty())?;
-        let place = locator.function(self.protocol, "definition", "repertoire");
+        let location = locator.function(self.protocol, "definition", "repertoire");
         Some(format!(
             "These features had no effect in any generated scenario of {}: {features}. List the \
              features that each of them depends on in the `needs` of the protocol's repertoire{}.",
             self.protocol,
-            place.map(|it| format!(", at {it}")).unwrap_or_default()
+            location.map(|it| format!(", at {it}")).unwrap_or_default()
         ))
     }
 

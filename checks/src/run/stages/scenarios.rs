@@ -139,9 +139,9 @@ impl<'p, 'e> Scenarios<'p, 'e> {
                 entry.judgement(Exploration { end: End::Truncated(cause.clone()), ..nothing });
             outcomes.push(Outcome { entry, judgement });
         }
-        let places: BTreeMap<_, _> =
+        let indices: BTreeMap<_, _> =
             self.plan.scenarios.iter().map(|it| it.name).zip(0..).collect();
-        outcomes.sort_by_key(|outcome| places[outcome.entry.name]);
+        outcomes.sort_by_key(|outcome| indices[outcome.entry.name]);
 
         let mut failed = self.failed.clone();
         for Outcome { entry, judgement } in outcomes {

@@ -13,11 +13,11 @@ pub(crate) enum Envelope {
     /// A message of the protocol.
     Plain,
     /// A piece of a snapshot or of a comparison.
-    Piece(Place, Cargo),
+    Piece(PieceId, Cargo),
     /// Acknowledges a piece, and asks for the one at this place.
-    Wanted(Place, Need),
+    Wanted(PieceId, Need),
     /// Asks the receiver of a comparison to repeat its answer.
-    Poll(Place),
+    Poll(PieceId),
     Offer(Offer),
     /// A step of the listing with this id.
     Listing(u64, Paging),
@@ -41,14 +41,14 @@ pub(crate) struct Page {
 
 /// Identifies one piece of a transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Place {
+pub(crate) struct PieceId {
     /// A random number, so that no other boot of the sender has it.
     pub(super) transfer: u64,
     /// The piece's index, counted from 0.
     pub(super) index: u64,
 }
 
-impl Place {
+impl PieceId {
     pub(super) const fn next(self) -> Self {
         Self { index: self.index + 1, ..self }
     }
@@ -200,17 +200,17 @@ mod tests {
 
     #[test]
     fn envelopes_keep_their_bytes() {
-        let place = Place { transfer: 7, index: 9 };
+        let piece_id = PieceId { transfer: 7, index: 9 };
         let patches = Need::Patches(vec![(3, Signature::of(&[], 5))]);
         let cases: [(_, &[u8]); 10] = [
             (Envelope::Plain, &[0]),
-            (Envelope::Piece(place, Cargo::Snapshot(Holds::Rest)), &[1, 7, 9, 0, 2]),
-            (Envelope::Piece(place, Cargo::Ranges(Vec::new())), &[1, 7, 9, 1, 0]),
-            (Envelope::Piece(place, Cargo::Rest), &[1, 7, 9, 2]),
-            (Envelope::Wanted(place, Need::Snapshot), &[2, 7, 9, 0]),
-            (Envelope::Wanted(place, Need::Ranges(vec![3])), &[2, 7, 9, 1, 1, 3]),
-            (Envelope::Wanted(place, patches), &[2, 7, 9, 2, 1, 3, 5, 128, 1, 0]),
-            (Envelope::Poll(place), &[3, 7, 9]),
+            (Envelope::Piece(piece_id, Cargo::Snapshot(Holds::Rest)), &[1, 7, 9, 0, 2]),
+            (Envelope::Piece(piece_id, Cargo::Ranges(Vec::new())), &[1, 7, 9, 1, 0]),
+            (Envelope::Piece(piece_id, Cargo::Rest), &[1, 7, 9, 2]),
+            (Envelope::Wanted(piece_id, Need::Snapshot), &[2, 7, 9, 0]),
+            (Envelope::Wanted(piece_id, Need::Ranges(vec![3])), &[2, 7, 9, 1, 1, 3]),
+            (Envelope::Wanted(piece_id, patches), &[2, 7, 9, 2, 1, 3, 5, 128, 1, 0]),
+            (Envelope::Poll(piece_id), &[3, 7, 9]),
             (Envelope::Offer(Offer::Wanted), &[4, 1]),
             (Envelope::Offer(Offer::PatchWanted(Signature::of(&[], 5))), &[4, 2, 5, 128, 1, 0]),
         ];

@@ -225,29 +225,34 @@ impl<P: Divisible> Bulk<P> {
         let (envelope, payload) = Envelope::open(bytes).map_err(malformed)?;
         match envelope {
             Envelope::Plain => return arrival(payload),
-            Envelope::Piece(place, cargo) => {
+            Envelope::Piece(piece_id, cargo) => {
                 let format = cargo.format();
-                if place.index == 0 && !incoming.get(&peer).is_some_and(|it| it.includes(place)) {
+                if piece_id.index == 0
+                    && !incoming.get(&peer).is_some_and(|it| it.includes(piece_id))
+                {
                     // Half a snapshot from an earlier leader would only take memory.
                     incoming.retain(|_, it| it.format != Format::Snapshot);
                     incoming.insert(
                         peer,
-                        Incoming::begin(format, place, target(format, own(), link), now),
+                        Incoming::begin(format, piece_id, target(format, own(), link), now),
                     );
                 }
-                match incoming.get_mut(&peer).filter(|it| it.includes(place)) {
-                    Some(stream) => stream.on_piece(protocol, (place, cargo), payload, link),
-                    None => stream::refuse(format, place, link),
+                match incoming.get_mut(&peer).filter(|it| it.includes(piece_id)) {
+                    Some(stream) => stream.on_piece(protocol, (piece_id, cargo), payload, link),
+                    None => stream::refuse(format, piece_id, link),
                 }
             }
-            Envelope::Poll(place) => {
-                match incoming.get_mut(&peer).filter(|it| it.includes(place)) {
+            Envelope::Poll(piece_id) => {
+                match incoming.get_mut(&peer).filter(|it| it.includes(piece_id)) {
                     Some(stream) => stream.on_poll(now),
-                    None => stream::refuse(Format::Comparison, place, link),
+                    None => stream::refuse(Format::Comparison, piece_id, link),
                 }
             }
-            Envelope::Wanted(place, need) => {
-                sending.entry(peer).or_default().advance(now, |it| it.on_wanted(place, need, link));
+            Envelope::Wanted(piece_id, need) => {
+                sending
+                    .entry(peer)
+                    .or_default()
+                    .advance(now, |it| it.on_wanted(piece_id, need, link));
             }
             // The driver has taken those of a protocol that lists keys.
             Envelope::Listing(..) => return Err(Dropped::Implausible),

@@ -13,7 +13,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use super::Link;
-use super::envelope::{Cargo, Envelope, Format, Malformed, Need, Place};
+use super::envelope::{Cargo, Envelope, Format, Malformed, Need, PieceId};
 use super::job::Job;
 use crate::driver::views::Divisible;
 use crate::moment::Moment;
@@ -46,7 +46,7 @@ pub(super) struct Outgoing {
     /// When the protocol last sent a message of this kind.
     pub(super) offered_at: Moment,
     format: Format,
-    place: Place,
+    piece_id: PieceId,
     answered_at: Moment,
     /// The present piece, once `job` has computed it.
     piece: Option<Piece>,
@@ -61,12 +61,12 @@ struct Piece {
     remaining: Option<Box<dyn Source>>,
 }
 
-fn cut(mut source: Box<dyn Source>, place: Place, need: Need, link: &Link<'_>) -> Job<Piece> {
+fn cut(mut source: Box<dyn Source>, piece_id: PieceId, need: Need, link: &Link<'_>) -> Job<Piece> {
     let length = link.piece_length();
     link.workers.start(move || {
         let (cargo, payload) = source.next(&need, length);
         let remaining = (!cargo.is_last()).then_some(source);
-        Piece { bytes: Envelope::Piece(place, cargo).wrap(&payload), remaining }
+        Piece { bytes: Envelope::Piece(piece_id, cargo).wrap(&payload), remaining }
     })
 }
 
@@ -81,9 +81,18 @@ impl Outgoing {
         if format == Format::Snapshot {
             tracing::info!(to = link.peer.0, "sending a snapshot to a replica");
         }
-        let (place, now) = (Place { transfer: link.random.next(), index: 0 }, link.now);
-        let (job, piece) = (cut(source, place, format.acknowledgement(), link), None);
-        Self { kind, offered_at: now, format, place, answered_at: now, piece, job, sent_at: None }
+        let (piece_id, now) = (PieceId { transfer: link.random.next(), index: 0 }, link.now);
+        let (job, piece) = (cut(source, piece_id, format.acknowledgement(), link), None);
+        Self {
+            kind,
+            offered_at: now,
+            format,
+            piece_id,
+            answered_at: now,
+            piece,
+            job,
+            sent_at: None,
+        }
     }
 
     /// Whether the message is of no use at present. A leader repeats a snapshot with each heartbeat
@@ -93,15 +102,15 @@ impl Outgoing {
     }
 
     /// Handles the receiver's answer. Returns whether the transfer goes on.
-    pub(super) fn on_wanted(&mut self, wanted: Place, need: Need, link: &Link<'_>) -> bool {
-        if let Some(piece) = self.piece.take_if(|_| wanted == self.place.next()) {
+    pub(super) fn on_wanted(&mut self, wanted: PieceId, need: Need, link: &Link<'_>) -> bool {
+        if let Some(piece) = self.piece.take_if(|_| wanted == self.piece_id.next()) {
             let Some(source) = piece.remaining else { return false };
-            (self.place, self.answered_at, self.sent_at) = (wanted, link.now, None);
+            (self.piece_id, self.answered_at, self.sent_at) = (wanted, link.now, None);
             self.job = cut(source, wanted, need, link);
-        } else if wanted == self.place && self.format.has_polls() && !link.is_busy() {
+        } else if wanted == self.piece_id && self.format.has_polls() && !link.is_busy() {
             self.sent_at = None;
         }
-        self.place.index == 0 || wanted != Place { index: 0, ..self.place }
+        self.piece_id.index == 0 || wanted != PieceId { index: 0, ..self.piece_id }
     }
 
     /// Sends the piece or the poll that is due. Returns whether the transfer goes on.
@@ -118,7 +127,7 @@ impl Outgoing {
             if self.sent_at.replace(link.now).is_none() || !self.format.has_polls() {
                 link.queue(piece.bytes.clone(), Way::Bulk);
             } else {
-                link.queue(Envelope::Poll(self.place).wrap(&[]), Way::Control);
+                link.queue(Envelope::Poll(self.piece_id).wrap(&[]), Way::Control);
             }
         }
         let active_at = match self.format {
@@ -135,7 +144,7 @@ impl Outgoing {
 /// The receiver's side.
 pub(super) struct Incoming<P: Divisible> {
     pub(super) format: Format,
-    wanted: Place,
+    wanted: PieceId,
     need: Need,
     owes_answer: bool,
     heard_at: Moment,
@@ -151,7 +160,7 @@ struct Step<P: Divisible>(Box<dyn Target<P>>, Added<P::Message>);
 impl<P: Divisible> Incoming<P> {
     pub(super) fn begin(
         format: Format,
-        wanted: Place,
+        wanted: PieceId,
         target: Box<dyn Target<P>>,
         now: Moment,
     ) -> Self {
@@ -168,8 +177,8 @@ impl<P: Divisible> Incoming<P> {
         }
     }
 
-    pub(super) const fn includes(&self, place: Place) -> bool {
-        self.wanted.transfer == place.transfer
+    pub(super) const fn includes(&self, piece_id: PieceId) -> bool {
+        self.wanted.transfer == piece_id.transfer
     }
 
     /// Notes that the sender waits for an answer.
@@ -180,15 +189,15 @@ impl<P: Divisible> Incoming<P> {
     pub(super) fn on_piece(
         &mut self,
         protocol: &P,
-        (place, cargo): (Place, Cargo),
+        (piece_id, cargo): (PieceId, Cargo),
         payload: &[u8],
         link: &Link<'_>,
     ) {
-        if place == self.wanted || !self.format.has_polls() {
+        if piece_id == self.wanted || !self.format.has_polls() {
             self.on_poll(link.now);
         }
-        let Some(mut target) = self.target.take_if(|_| place == self.wanted) else { return };
-        (self.wanted, self.length) = (place.next(), self.length + payload.len());
+        let Some(mut target) = self.target.take_if(|_| piece_id == self.wanted) else { return };
+        (self.wanted, self.length) = (piece_id.next(), self.length + payload.len());
         let (protocol, payload) = (protocol.clone(), payload.to_vec());
         let add = move || match target.add(cargo, &payload) {
             Err(Malformed) => Err(Dropped::Malformed),
@@ -225,7 +234,7 @@ impl<P: Divisible> Incoming<P> {
 }
 
 /// Answers a piece or a poll of a transfer that this replica does not know.
-pub(super) fn refuse(format: Format, place: Place, link: &mut Link<'_>) {
-    let first = Place { index: 0, ..place };
+pub(super) fn refuse(format: Format, piece_id: PieceId, link: &mut Link<'_>) {
+    let first = PieceId { index: 0, ..piece_id };
     link.queue(Envelope::Wanted(first, format.acknowledgement()).wrap(&[]), Way::Control);
 }

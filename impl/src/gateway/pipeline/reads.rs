@@ -11,7 +11,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::{Entry, MOST_COMMANDS, Pipeline, Place, RUNNING, Stage};
+use super::{CommandNumber, Entry, MOST_COMMANDS, Pipeline, RUNNING, Stage};
 use crate::gateway::Config;
 use crate::hosted::{Coordination, Found};
 
@@ -56,7 +56,7 @@ impl ReadOrder {
 
 impl Pipeline {
     /// Notes a mark of a command.
-    pub(in crate::gateway) fn mark(&mut self, place: Place, mark: u64) {
+    pub(in crate::gateway) fn mark(&mut self, place: CommandNumber, mark: u64) {
         if let Some(entry) = self.index(place).and_then(|at| self.entries.get_mut(at)) {
             let (low, high) = entry.marks.take().map_or((mark, mark), RangeInclusive::into_inner);
             entry.marks = Some(low.min(mark)..=high.max(mark));
@@ -66,7 +66,7 @@ impl Pipeline {
     /// Notes the version that the operation number `index` of a command has found.
     pub(in crate::gateway) fn note_version(
         &mut self,
-        place: Place,
+        place: CommandNumber,
         index: usize,
         found: Option<Found>,
     ) {
@@ -76,7 +76,7 @@ impl Pipeline {
     }
 
     /// Notes the bytes that a command's reads will probably transfer between replicas.
-    pub(in crate::gateway) fn expect(&mut self, place: Place, bytes: usize) {
+    pub(in crate::gateway) fn expect(&mut self, place: CommandNumber, bytes: usize) {
         if let Some(entry) = self.index(place).and_then(|at| self.entries.get_mut(at)) {
             entry.expected = bytes;
         }
@@ -103,7 +103,7 @@ impl Pipeline {
     }
 
     /// Notes that an operation of a command has failed. Its response shows no state, and is final.
-    pub(in crate::gateway) fn fail(&mut self, place: Place) {
+    pub(in crate::gateway) fn fail(&mut self, place: CommandNumber) {
         if let Some(entry) = self.index(place).and_then(|at| self.entries.get_mut(at)) {
             (entry.again, entry.marks) = (None, None);
         }

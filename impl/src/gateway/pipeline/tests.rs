@@ -15,7 +15,7 @@ fn push(pipeline: &mut Pipeline, words: &str) {
     );
 }
 
-fn started(pipeline: &mut Pipeline) -> Vec<Place> {
+fn started(pipeline: &mut Pipeline) -> Vec<CommandNumber> {
     let mut places = Vec::new();
     while let Some(start) = pipeline.start(Instant::now()) {
         places.push(match start {
@@ -34,10 +34,10 @@ fn responses_are_in_the_order_of_commands() {
     let mut pipeline = Pipeline::default();
     push(&mut pipeline, "GET x");
     push(&mut pipeline, "GET y");
-    assert_eq!(started(&mut pipeline), [Place(0), Place(1)]);
-    assert_eq!(pipeline.answer(Place(1), 0, found("second")), None);
+    assert_eq!(started(&mut pipeline), [CommandNumber(0), CommandNumber(1)]);
+    assert_eq!(pipeline.answer(CommandNumber(1), 0, found("second")), None);
     assert!(pipeline.pop().is_none());
-    assert_eq!(pipeline.answer(Place(0), 0, found("first")), None);
+    assert_eq!(pipeline.answer(CommandNumber(0), 0, found("first")), None);
     assert_eq!(pipeline.pop(), Some((Response::bulk("first"), Ending::Open)));
     assert_eq!(pipeline.pop(), Some((Response::bulk("second"), Ending::Open)));
     assert!(pipeline.is_empty());
@@ -70,19 +70,19 @@ fn dependent_commands_are_not_reordered() {
     for words in ["SET x 1", "SET y 1", "SET x 2", "SET z 1", "GET z", "PING"] {
         push(&mut pipeline, words);
     }
-    assert_eq!(started(&mut pipeline), [Place(0), Place(1)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(0), CommandNumber(1)]);
     let done = || Ok(Outcome::Done);
-    pipeline.answer(Place(0), 0, done());
-    assert_eq!(started(&mut pipeline), [Place(2), Place(3)]);
+    pipeline.answer(CommandNumber(0), 0, done());
+    assert_eq!(started(&mut pipeline), [CommandNumber(2), CommandNumber(3)]);
     for place in [1, 2, 3] {
         assert_eq!(started(&mut pipeline), []);
-        pipeline.answer(Place(place), 0, done());
+        pipeline.answer(CommandNumber(place), 0, done());
     }
-    assert_eq!(started(&mut pipeline), [Place(4)]);
-    pipeline.answer(Place(4), 0, Ok(Outcome::Found(None)));
+    assert_eq!(started(&mut pipeline), [CommandNumber(4)]);
+    pipeline.answer(CommandNumber(4), 0, Ok(Outcome::Found(None)));
     assert_eq!(started(&mut pipeline), [], "responses before it are not yet sent");
     while pipeline.pop().is_some() {}
-    assert_eq!(started(&mut pipeline), [Place(5)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(5)]);
 }
 
 #[test]
@@ -90,9 +90,9 @@ fn a_read_modify_write_command_has_two_rounds() {
     let mut pipeline = Pipeline::default();
     push(&mut pipeline, "APPEND x !");
     started(&mut pipeline);
-    let asked = pipeline.answer(Place(0), 0, Ok(Outcome::Found(None)));
+    let asked = pipeline.answer(CommandNumber(0), 0, Ok(Outcome::Found(None)));
     assert!(matches!(asked.as_deref(), Some([Operation::CompareAndSet { .. }])));
-    assert_eq!(pipeline.answer(Place(0), 0, Ok(Outcome::Swapped(true))), None);
+    assert_eq!(pipeline.answer(CommandNumber(0), 0, Ok(Outcome::Swapped(true))), None);
     assert_eq!(pipeline.pop(), Some((Response::Integer(1), Ending::Open)));
 }
 
@@ -105,21 +105,23 @@ fn keys_are_watched_until_the_next_transaction() {
         pipeline.push("", planner.plan(arguments), 0);
     }
     let transacted = || Ok(Outcome::Transacted(vec![None]));
-    assert_eq!(started(&mut pipeline), [Place(0)], "everything waits for it");
-    pipeline.see(Place(0), LogPosition(7), false);
-    assert_eq!(pipeline.answer(Place(0), 0, transacted()), None);
+    assert_eq!(started(&mut pipeline), [CommandNumber(0)], "everything waits for it");
+    pipeline.see(CommandNumber(0), LogPosition(7), false);
+    assert_eq!(pipeline.answer(CommandNumber(0), 0, transacted()), None);
     assert_eq!(pipeline.pop(), Some((Response::OK, Ending::Open)));
-    assert_eq!(started(&mut pipeline), [Place(1)]);
-    pipeline.answer(Place(1), 0, Ok(Outcome::Found(None)));
+    assert_eq!(started(&mut pipeline), [CommandNumber(1)]);
+    pipeline.answer(CommandNumber(1), 0, Ok(Outcome::Found(None)));
     while pipeline.pop().is_some() {}
     assert_eq!(pipeline.watched, [(Key::from("x"), LogPosition(7))].into());
-    let Some(Start::Transaction(Place(4), transaction, ..)) = pipeline.start(Instant::now()) else {
+    let Some(Start::Transaction(CommandNumber(4), transaction, ..)) =
+        pipeline.start(Instant::now())
+    else {
         panic!("the transaction begins")
     };
     assert!(transaction.manner() == Manner::Alone && pipeline.watched.is_empty());
     assert_eq!(started(&mut pipeline), [], "what follows is not overtaken");
-    pipeline.respond(Place(4), Response::OK, Ending::Open);
-    assert_eq!(started(&mut pipeline), [Place(6)], "the one before it asks nothing");
+    pipeline.respond(CommandNumber(4), Response::OK, Ending::Open);
+    assert_eq!(started(&mut pipeline), [CommandNumber(6)], "the one before it asks nothing");
 }
 
 #[test]
@@ -139,7 +141,7 @@ fn started_commands_finish_when_later_ones_are_refused() {
     started(&mut pipeline);
     pipeline.refuse(&Response::error("stopping"));
     assert!(pipeline.pop().is_none());
-    pipeline.answer(Place(0), 0, Ok(Outcome::Done));
+    pipeline.answer(CommandNumber(0), 0, Ok(Outcome::Done));
     assert_eq!(pipeline.pop(), Some((Response::OK, Ending::Open)));
     assert_eq!(pipeline.pop(), Some((Response::error("stopping"), Ending::Open)));
 }
@@ -149,9 +151,9 @@ fn a_late_answer_is_ignored() {
     let mut pipeline = Pipeline::default();
     push(&mut pipeline, "SET x 1");
     started(&mut pipeline);
-    pipeline.answer(Place(0), 0, Ok(Outcome::Done));
+    pipeline.answer(CommandNumber(0), 0, Ok(Outcome::Done));
     pipeline.pop();
-    assert_eq!(pipeline.answer(Place(0), 0, Ok(Outcome::Done)), None);
+    assert_eq!(pipeline.answer(CommandNumber(0), 0, Ok(Outcome::Done)), None);
     assert!(pipeline.is_empty());
 }
 
@@ -169,15 +171,18 @@ fn transactions_start_together_unless_one_waits_for_room() {
         it
     });
     assert_eq!(started(&mut pipeline), [], "it would overtake them");
-    pipeline.postpone(Place(0), first, 5 << 20);
-    pipeline.restart(Place(1), Plan::Transaction(second), None);
-    assert_eq!((started(&mut pipeline), pipeline.postponed()), (vec![], Some((Place(0), 5 << 20))));
-    pipeline.resume(Place(0));
+    pipeline.postpone(CommandNumber(0), first, 5 << 20);
+    pipeline.restart(CommandNumber(1), Plan::Transaction(second), None);
+    assert_eq!(
+        (started(&mut pipeline), pipeline.postponed()),
+        (vec![], Some((CommandNumber(0), 5 << 20)))
+    );
+    pipeline.resume(CommandNumber(0));
     let again = pipeline.start(Instant::now());
     assert!(
         matches!(again, Some(Start::Transaction(_, _, Room::Next(room), _)) if room >= 5 << 20)
     );
-    assert_eq!(started(&mut pipeline), [Place(1)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(1)]);
 }
 
 #[test]
@@ -186,7 +191,7 @@ fn an_update_waits_for_an_earlier_read_of_a_collection() {
     for words in ["HGETALL data", "DEL lock"] {
         pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
     }
-    assert_eq!(started(&mut pipeline), [Place(0)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(0)]);
 }
 
 fn found(text: &str) -> Answered {
@@ -195,8 +200,8 @@ fn found(text: &str) -> Answered {
 
 /// Answers a read at a log position.
 fn read_at(pipeline: &mut Pipeline, place: u64, position: u64) {
-    pipeline.mark(Place(place), position);
-    pipeline.answer(Place(place), 0, found(&position.to_string()));
+    pipeline.mark(CommandNumber(place), position);
+    pipeline.answer(CommandNumber(place), 0, found(&position.to_string()));
 }
 
 #[test]
@@ -205,19 +210,19 @@ fn reads_that_show_an_older_state_than_an_earlier_one_run_again_together() {
     for words in ["GET latest", "GET a", "GET b", "GET c", "SET a 1"] {
         push(&mut pipeline, words);
     }
-    assert_eq!(started(&mut pipeline), [0, 1, 2, 3].map(Place));
+    assert_eq!(started(&mut pipeline), [0, 1, 2, 3].map(CommandNumber));
     for (place, position) in [(1, 4), (2, 5), (3, 4), (0, 5)] {
         read_at(&mut pipeline, place, position);
     }
-    assert_eq!(started(&mut pipeline), [Place(1), Place(3)], "the update waits");
+    assert_eq!(started(&mut pipeline), [CommandNumber(1), CommandNumber(3)], "the update waits");
     read_at(&mut pipeline, 3, 6);
     read_at(&mut pipeline, 1, 6);
-    assert_eq!(started(&mut pipeline), [Place(2)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(2)]);
     // A lagging replica cannot make a read run for ever.
     read_at(&mut pipeline, 2, 3);
     let responses = Vec::from_iter(std::iter::from_fn(|| pipeline.pop()).map(|(it, _)| it));
     assert_eq!(responses, ["5", "6", "3", "6"].map(Response::bulk));
-    assert_eq!(started(&mut pipeline), [Place(4)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(4)]);
 }
 
 #[test]
@@ -227,10 +232,10 @@ fn serial_reads_run_one_after_another() {
         push(&mut pipeline, words);
     }
     for place in [0, 1] {
-        assert_eq!(started(&mut pipeline), [Place(place)]);
+        assert_eq!(started(&mut pipeline), [CommandNumber(place)]);
         read_at(&mut pipeline, place, 1);
     }
-    assert_eq!(started(&mut pipeline), [Place(2), Place(3)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(2), CommandNumber(3)]);
 }
 
 #[test]
@@ -239,8 +244,8 @@ fn a_condition_that_fails_on_a_stale_copy_is_tried_again_after_an_update() {
     push(&mut pipeline, "SET x new XX");
     started(&mut pipeline);
     let mut answer = |answered| {
-        pipeline.see(Place(0), LogPosition(1), true);
-        pipeline.answer(Place(0), 0, answered).unwrap_or_default()
+        pipeline.see(CommandNumber(0), LogPosition(1), true);
+        pipeline.answer(CommandNumber(0), 0, answered).unwrap_or_default()
     };
     let swap = |from: &str, to: &str| Operation::CompareAndSet {
         key: "x".into(),
@@ -298,10 +303,10 @@ fn a_timeout_of_a_serial_update_ends_only_those_that_need_the_same_replicas() {
         .iter()
         .for_each(|it| push(&mut pipeline, it));
     started(&mut pipeline);
-    pipeline.answer(Place(0), 0, Err(Failure::Indeterminate));
+    pipeline.answer(CommandNumber(0), 0, Err(Failure::Indeterminate));
     assert_eq!(pipeline.timed_out.take().map(|(key, _)| key), Some("dead".into()));
     pipeline.refuse_behind_timeout(|key| key.as_bytes().len() > 1);
-    assert_eq!(started(&mut pipeline), [Place(2)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(2)]);
 }
 
 #[test]
@@ -309,9 +314,9 @@ fn a_read_of_two_keys_reveals_neither_if_one_fails() {
     let mut pipeline = Pipeline::default();
     push(&mut pipeline, "MGET a b");
     started(&mut pipeline);
-    pipeline.show(Place(0), ("a".into(), Context::default()), &found("1"));
-    pipeline.answer(Place(0), 0, found("1"));
-    pipeline.answer(Place(0), 1, Err(Failure::Unanswered));
+    pipeline.show(CommandNumber(0), ("a".into(), Context::default()), &found("1"));
+    pipeline.answer(CommandNumber(0), 0, found("1"));
+    pipeline.answer(CommandNumber(0), 1, Err(Failure::Unanswered));
     assert!(pipeline.pop().is_some() && pipeline.revealed.is_empty());
 }
 
@@ -322,20 +327,20 @@ fn serial_reads_fail_together_and_those_that_succeed_run_again() {
         push(&mut pipeline, words);
     }
     let fail = |pipeline: &mut Pipeline, place| {
-        pipeline.fail(Place(place));
-        pipeline.answer(Place(place), 0, Err(Failure::Unanswered));
+        pipeline.fail(CommandNumber(place));
+        pipeline.answer(CommandNumber(place), 0, Err(Failure::Unanswered));
     };
-    assert_eq!(started(&mut pipeline), [Place(0)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(0)]);
     fail(&mut pipeline, 0);
-    assert_eq!(started(&mut pipeline), [1, 2, 3, 4].map(Place));
+    assert_eq!(started(&mut pipeline), [1, 2, 3, 4].map(CommandNumber));
     for place in [1, 3, 4] {
-        pipeline.mark(Place(place), 0);
+        pipeline.mark(CommandNumber(place), 0);
         read_at(&mut pipeline, place, place);
     }
     fail(&mut pipeline, 2);
-    assert_eq!(started(&mut pipeline), [Place(3)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(3)]);
     read_at(&mut pipeline, 3, 5);
-    assert_eq!(started(&mut pipeline), [Place(4)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(4)]);
 }
 
 #[test]
@@ -344,19 +349,19 @@ fn dropped_results_are_read_again_one_at_a_time() {
     ["GET x", "GET y", "GET z"].into_iter().for_each(|words| push(&mut pipeline, words));
     assert_eq!(started(&mut pipeline).len(), 3);
     let long = "v".repeat(20_000);
-    (0..3).for_each(|at| _ = pipeline.answer(Place(at), 0, found(&long)));
+    (0..3).for_each(|at| _ = pipeline.answer(CommandNumber(at), 0, found(&long)));
     assert_eq!((pipeline.kept(true), pipeline.kept(false)), (60_000, 0));
     assert!(pipeline.drop_results());
     assert_eq!((pipeline.kept(true), started(&mut pipeline)), (20_000, vec![]));
     assert!(pipeline.drop_results() && !pipeline.drop_results());
     assert_eq!((pipeline.kept(true), started(&mut pipeline)), (0, vec![]));
-    assert_eq!(pipeline.postponed(), Some((Place(0), 20_000)), "the first waits for room");
-    pipeline.resume(Place(0));
-    assert_eq!(started(&mut pipeline), [Place(0)]);
-    pipeline.answer(Place(0), 0, found(&long));
-    pipeline.resume(Place(0));
+    assert_eq!(pipeline.postponed(), Some((CommandNumber(0), 20_000)), "the first waits for room");
+    pipeline.resume(CommandNumber(0));
+    assert_eq!(started(&mut pipeline), [CommandNumber(0)]);
+    pipeline.answer(CommandNumber(0), 0, found(&long));
+    pipeline.resume(CommandNumber(0));
     assert_eq!(pipeline.pop(), Some((Response::bulk(long), Ending::Open)));
-    assert_eq!(started(&mut pipeline), [Place(1)]);
+    assert_eq!(started(&mut pipeline), [CommandNumber(1)]);
 }
 
 /// Answers the reads of a leaderless pipeline in passes, the last read first. `version` has the

@@ -93,8 +93,8 @@ impl Model {
 pub(super) fn small_models() -> impl Iterator<Item = Model> {
     let sizes = [(1, 1), (1, 2), (2, 1), (2, 2)];
     sizes.into_iter().flat_map(|(a, b)| {
-        let places = [a, a * b, b * b, a, 1, 1];
-        let bits: usize = places.iter().sum();
+        let indices = [a, a * b, b * b, a, 1, 1];
+        let bits: usize = indices.iter().sum();
         (0..1_usize << bits).filter_map(move |code| model(a, b, code))
     })
 }

@@ -76,15 +76,15 @@ pub(super) fn facts(history: &History, initial: &Initial) -> Result<Vec<Fact>, O
     }
     known.retain(|(index, ..)| effective[*index]);
     known.sort_by_key(|(index, ..)| (history.operations[*index].session, *index));
-    let places: FxHashMap<usize, usize> =
-        known.iter().enumerate().map(|(place, (index, ..))| (*index, place)).collect();
+    let indices: FxHashMap<usize, usize> =
+        known.iter().enumerate().map(|(position, (index, ..))| (*index, position)).collect();
     let facts = known.iter().map(|(index, key, access)| {
         let operation = &history.operations[*index];
         let read = match access {
             Access::Read(value) | Access::Swap(value, _) => {
                 // A compare-and-set reads before it writes.
                 Some(match writers.get(&(*key, value)).filter(|writer| *writer != index) {
-                    Some(writer) => Source::Write(places[writer]),
+                    Some(writer) => Source::Write(indices[writer]),
                     None if *value == initial.of(operation.key.as_ref()) => Source::Initial,
                     None => {
                         let evidence = unexplained(history, *index, value);

@@ -95,7 +95,7 @@ fn read_steps<'h>(
     if has_steps && !steps.is_nil() && steps.elements().is_none() {
         return wrong(STEPS, steps);
     }
-    for (place, step) in steps.elements().unwrap_or_default().iter().enumerate() {
+    for (position, step) in steps.elements().unwrap_or_default().iter().enumerate() {
         match step.elements().unwrap_or_default() {
             [name, key, value] if name.word() == Some("send") => {
                 // An acknowledged message is a pair of offset and value.
@@ -121,7 +121,13 @@ fn read_steps<'h>(
                         else {
                             return wrong(MESSAGES, message);
                         };
-                        polled.push(Polled { operation: index, step: place, key, value, offset });
+                        polled.push(Polled {
+                            operation: index,
+                            step: position,
+                            key,
+                            value,
+                            offset,
+                        });
                     }
                 }
             }

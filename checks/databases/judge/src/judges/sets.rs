@@ -147,12 +147,12 @@ impl<'h> Key<'h> {
         if self.repeated {
             return Verdict::Undecided("elements are added more than once".to_owned());
         }
-        let mut places: Vec<usize> = (0..self.reads.len()).collect();
-        by_key(&mut places, &|read| {
+        let mut indices: Vec<usize> = (0..self.reads.len()).collect();
+        by_key(&mut indices, &|read| {
             let read = &self.reads[read];
             (read.elements.len() as u64, self.operation(read.operation).call)
         });
-        let reads: Vec<&Read<'_>> = places.into_iter().map(|read| &self.reads[read]).collect();
+        let reads: Vec<&Read<'_>> = indices.into_iter().map(|read| &self.reads[read]).collect();
         for pair in reads.windows(2) {
             if let Some(element) = pair[0].elements.difference(&pair[1].elements).min() {
                 let reason = format!(

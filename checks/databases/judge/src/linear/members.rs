@@ -40,15 +40,15 @@ impl Object for Members {
     fn apply(&self, state: State, step: Step) -> Option<State> {
         self.contents.after(state, |set| match step {
             Step::Member(element, change) => {
-                let place = set.binary_search(&element);
+                let index = set.binary_search(&element);
                 match change {
-                    Member::AddNew if place.is_ok() => None,
-                    Member::RemoveKnown | Member::Present if place.is_err() => None,
-                    Member::Absent if place.is_ok() => None,
+                    Member::AddNew if index.is_ok() => None,
+                    Member::RemoveKnown | Member::Present if index.is_err() => None,
+                    Member::Absent if index.is_ok() => None,
                     Member::Present | Member::Absent => Some(set.into()),
                     Member::Add | Member::AddNew => {
-                        let Err(place) = place else { return Some(set.into()) };
-                        let (before, after) = set.split_at(place);
+                        let Err(index) = index else { return Some(set.into()) };
+                        let (before, after) = set.split_at(index);
                         Some([before, &[element], after].concat().into())
                     }
                     Member::Remove | Member::RemoveKnown => {
@@ -56,8 +56,8 @@ impl Object for Members {
                     }
                 }
             }
-            Step::Get(place) => {
-                self.read.get(place as usize).filter(|read| ***read == *set).cloned()
+            Step::Get(index) => {
+                self.read.get(index as usize).filter(|read| ***read == *set).cloned()
             }
             _ => None,
         })

@@ -127,17 +127,17 @@ impl<'a> Search<'a> {
                     self.classes.len() as u32 - 1
                 });
                 self.classes[class as usize].calls.push(call as u32);
-                let place = self.active.partition_point(|known| *known > (last, class));
-                if self.active.get(place) != Some(&(last, class)) {
-                    self.active.insert(place, (last, class));
+                let index = self.active.partition_point(|known| *known > (last, class));
+                if self.active.get(index) != Some(&(last, class)) {
+                    self.active.insert(index, (last, class));
                 }
             }
             return;
         };
         // Without a free slot, pending calls hold all slots so far.
         let slot = self.free.pop().unwrap_or(self.pending.len());
-        let place = self.pending.partition_point(|other| other.end <= end);
-        self.pending.insert(place, Pending { slot, call: call as u32, end, step, effect });
+        let index = self.pending.partition_point(|other| other.end <= end);
+        self.pending.insert(index, Pending { slot, call: call as u32, end, step, effect });
         if effect.can_be_hidden() {
             self.hideable.insert(slot);
         }
@@ -251,16 +251,16 @@ impl<'a> Search<'a> {
         mut found: impl FnMut(&mut Configuration),
     ) {
         self.tried.clear();
-        for place in 0..self.pending.len() {
-            let next = Next::from(&self.pending[place]);
+        for index in 0..self.pending.len() {
+            let next = Next::from(&self.pending[index]);
             let is_used = next.slot.is_some_and(|slot| known.used.contains(slot));
             if !is_used && !self.tried.contains(&next.step) {
                 self.tried.push(next.step);
                 self.try_one(known, &next, next.slot == Some(wanted), &mut found);
             }
         }
-        for place in 0..self.active.len() {
-            let (_, class) = self.active[place];
+        for index in 0..self.active.len() {
+            let (_, class) = self.active[index];
             let Class { step, effect, ref calls } = self.classes[class as usize];
             let spent = known.spent.iter().find(|(other, _)| *other == class);
             let spent = spent.map_or(0, |(_, count)| *count);
@@ -294,8 +294,8 @@ impl<'a> Search<'a> {
         let mut new = known.clone();
         if let Some(class) = next.class {
             match new.spent.binary_search_by_key(&class, |(class, _)| *class) {
-                Ok(place) => new.spent[place].1 += 1,
-                Err(place) => new.spent.insert(place, (class, 1)),
+                Ok(index) => new.spent[index].1 += 1,
+                Err(index) => new.spent.insert(index, (class, 1)),
             }
         }
         self.take_effect(&mut new, state, next);

@@ -54,7 +54,7 @@ impl Trace {
         hides: impl Fn(usize) -> bool,
         can_be_hidden: impl Fn(usize) -> bool,
     ) -> Vec<usize> {
-        let step = |place: u32| self.steps.get(place as usize);
+        let step = |index: u32| self.steps.get(index as usize);
         let steps: Vec<&Step> =
             std::iter::successors(step(last), |one| step(one.previous)).collect();
         let mut placed = vec![false; self.begun.len()];

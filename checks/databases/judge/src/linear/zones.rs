@@ -24,7 +24,7 @@ struct Zone {
 /// Returns a valid order, or calls that contradict each other. `None` if a value is written twice,
 /// or there is a compare-and-set.
 pub(super) fn order(calls: &[Call], initial: u32) -> Option<Result<Vec<usize>, Vec<usize>>> {
-    let mut places: FxHashMap<u32, usize> = FxHashMap::default();
+    let mut indices: FxHashMap<u32, usize> = FxHashMap::default();
     let mut zones: Vec<Zone> = Vec::new();
     for (index, call) in calls.iter().enumerate() {
         let (value, writes) = match call.step {
@@ -34,11 +34,11 @@ pub(super) fn order(calls: &[Call], initial: u32) -> Option<Result<Vec<usize>, V
             Step::Write(value) if value != initial => (value, true),
             _ => return None,
         };
-        let place = *places.entry(value).or_insert(zones.len());
-        if place == zones.len() {
+        let position = *indices.entry(value).or_insert(zones.len());
+        if position == zones.len() {
             zones.push(Zone { is_initial: value == initial, ..Zone::default() });
         }
-        let zone = &mut zones[place];
+        let zone = &mut zones[position];
         if writes && zone.write.replace(index).is_some() {
             return None;
         }
@@ -75,14 +75,14 @@ fn measure(zone: &mut Zone, calls: &[Call]) -> Result<(), Vec<usize>> {
 
 fn sort(zones: &mut [Zone], calls: &[Call]) -> Result<Vec<usize>, Vec<usize>> {
     let is_forward = |zone: &Zone| zone.first_end.0 < zone.last_begin.0;
-    let mut places: Vec<usize> = (0..zones.len()).collect();
-    by_key(&mut places, &|zone| {
+    let mut indices: Vec<usize> = (0..zones.len()).collect();
+    by_key(&mut indices, &|zone| {
         let zone = &zones[zone];
         (zone.first_end.0.min(zone.last_begin.0), is_forward(zone).into())
     });
     // The last forward zone so far.
     let mut before: Option<&Zone> = None;
-    for zone in places.iter().map(|zone| &zones[*zone]) {
+    for zone in indices.iter().map(|zone| &zones[*zone]) {
         let conflict = before.filter(|before| {
             before.first_end.0 < zone.last_begin.0 && zone.first_end.0 < before.last_begin.0
         });
@@ -98,7 +98,7 @@ fn sort(zones: &mut [Zone], calls: &[Call]) -> Result<Vec<usize>, Vec<usize>> {
         }
     }
     let mut order = Vec::with_capacity(calls.len());
-    for zone in places {
+    for zone in indices {
         let zone = &mut zones[zone];
         by_key(&mut zone.calls, &|call| ((zone.write != Some(call)).into(), calls[call].begin));
         order.append(&mut zone.calls);

@@ -71,8 +71,8 @@ pub(super) fn open_pair(
     (0..).zip(&observed.keys).find_map(|(key, versions)| {
         let unordered = &versions.all[versions.ordered..];
         let writers: Vec<u32> = unordered.iter().filter_map(|version| version.writer).collect();
-        writers.iter().enumerate().find_map(|(place, a)| {
-            let other = writers[place + 1..].iter().find(|b| is_open(moments, closure, *a, **b));
+        writers.iter().enumerate().find_map(|(index, a)| {
+            let other = writers[index + 1..].iter().find(|b| is_open(moments, closure, *a, **b));
             other.map(|b| (key, *a, *b))
         })
     })
@@ -89,9 +89,9 @@ pub(super) fn force(
     let mut forced = false;
     for (key, versions) in (0..).zip(&observed.keys) {
         let unordered = &versions.all[versions.ordered..];
-        for (place, one) in unordered.iter().enumerate() {
+        for (index, one) in unordered.iter().enumerate() {
             budget.hold(moments.graph.size())?;
-            for other in &unordered[place + 1..] {
+            for other in &unordered[index + 1..] {
                 let (Some(a), Some(b)) = (one.writer, other.writer) else { continue };
                 if a == b {
                     continue;

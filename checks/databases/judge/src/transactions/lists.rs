@@ -85,7 +85,7 @@ fn read_steps<'t>(
     /// For each key, the first value that was read, and the own appends since.
     type Known<'t> = (Option<&'t [Value]>, Vec<&'t Value>);
     let mut known: FxHashMap<&Value, Known<'_>> = FxHashMap::default();
-    for (place, step) in transaction.steps.iter().enumerate() {
+    for (position, step) in transaction.steps.iter().enumerate() {
         let name = &step.key;
         let (before, own) = known.entry(name).or_default();
         let list = match &step.action {
@@ -97,7 +97,7 @@ fn read_steps<'t>(
             _ => continue,
         };
         keys[numbers[name]].answers.push((index, list));
-        let later = transaction.steps[place + 1..].iter().filter(|later| later.key == step.key);
+        let later = transaction.steps[position + 1..].iter().filter(|later| later.key == step.key);
         let early = later.filter_map(|later| match &later.action {
             Action::Append(element) => list.contains(element).then_some(element),
             _ => None,

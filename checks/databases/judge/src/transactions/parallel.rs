@@ -39,12 +39,12 @@ fn decide(start: &Moments, observed: &Observed, budget: &Budget, depth: u32) -> 
             None => return spent(),
         }
         // Any order that fits the known one is tried.
-        let mut place = vec![0; moments.graph.len()];
-        sorted.iter().enumerate().for_each(|(at, node)| place[*node as usize] = at);
+        let mut index = vec![0; moments.graph.len()];
+        sorted.iter().enumerate().for_each(|(at, node)| index[*node as usize] = at);
         let complete = |versions: &Versions| {
             let mut all = versions.all.clone();
             all[versions.ordered..]
-                .sort_by_key(|version| version.writer.map_or(0, |writer| place[writer as usize]));
+                .sort_by_key(|version| version.writer.map_or(0, |writer| index[writer as usize]));
             all
         };
         if is_complete(&moments, observed, budget, complete) {
@@ -71,10 +71,10 @@ fn skew(
 ) -> Option<Vec<Edge>> {
     for (key, versions) in (0..).zip(&observed.keys) {
         let all = order(versions);
-        for (place, version) in all.iter().enumerate() {
+        for (index, version) in all.iter().enumerate() {
             // After the last write with a known position, any other may be next.
             let unordered = &versions.all[all.len()..];
-            let next = all.get(place + 1).map_or(unordered, std::slice::from_ref);
+            let next = all.get(index + 1).map_or(unordered, std::slice::from_ref);
             for writer in next.iter().filter_map(|next| next.writer) {
                 let sees = |reader: &&u32| **reader != writer && closure.leads(writer, **reader);
                 if let Some(reader) = version.readers.iter().find(sees) {

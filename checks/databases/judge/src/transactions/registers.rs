@@ -34,14 +34,14 @@ pub fn observe<'i>(
     let mut numbers: FxHashMap<&Value, usize> = FxHashMap::default();
     let mut keys: Vec<Key<'_>> = Vec::new();
     for (index, transaction) in (0..).zip(transactions) {
-        for (place, step) in transaction.steps.iter().enumerate() {
+        for (position, step) in transaction.steps.iter().enumerate() {
             let number = *numbers.entry(&step.key).or_insert(keys.len());
             if number == keys.len() {
                 let versions = vec![Version::default()];
                 keys.push(Key { name: &step.key, writes: FxHashMap::default(), versions });
             }
             let Action::Write(value) = &step.action else { continue };
-            let later = &transaction.steps[place + 1..];
+            let later = &transaction.steps[position + 1..];
             let is_final = !later
                 .iter()
                 .any(|later| later.key == step.key && matches!(later.action, Action::Write(_)));

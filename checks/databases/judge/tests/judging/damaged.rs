@@ -66,9 +66,9 @@ fn after(data: Data, values: &[i64], request: &Request) -> Option<Vec<i64>> {
             reply.first().is_some_and(|id| !values.contains(id))
         }
         (Data::Queue | Data::Fifo, Request::Read(reply)) if !reply.is_empty() => {
-            let place = values.iter().position(|it| *it == reply[0])?;
-            next.remove(place);
-            data == Data::Queue || place == 0
+            let index = values.iter().position(|it| *it == reply[0])?;
+            next.remove(index);
+            data == Data::Queue || index == 0
         }
         (Data::Set, Request::Read(reply)) => {
             reply.iter().all(|it| values.contains(it)) && values.iter().all(|it| reply.contains(it))

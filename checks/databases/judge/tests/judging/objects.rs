@@ -42,8 +42,8 @@ fn has_order(object: &dyn Object, calls: &[Call]) -> bool {
 /// Whether an order is allowed, complete, and respects real time.
 fn is_order(object: &dyn Object, calls: &[Call], order: &[usize]) -> bool {
     let mut state = object.initial();
-    for (place, call) in order.iter().enumerate() {
-        let later = &order[place + 1..];
+    for (index, call) in order.iter().enumerate() {
+        let later = &order[index + 1..];
         let precedes =
             |other: &usize| calls[*other].end.is_some_and(|end| end < calls[*call].begin);
         let Some(next) = object.apply(state, calls[*call].step) else { return false };

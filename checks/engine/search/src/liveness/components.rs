@@ -55,8 +55,8 @@ impl Components {
 
     /// The states of a component, in no particular order.
     pub(crate) fn states(&self, component: u32) -> &[u32] {
-        let place = component as usize;
-        &self.states[self.starts[place] as usize..self.starts[place + 1] as usize]
+        let slot = component as usize;
+        &self.states[self.starts[slot] as usize..self.starts[slot + 1] as usize]
     }
 
     pub(crate) const fn bytes(&self) -> usize {

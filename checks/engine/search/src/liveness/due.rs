@@ -143,9 +143,9 @@ impl Graph {
 
     /// The successors of `state` by due steps.
     pub(crate) fn targets(&self, state: u32) -> &[u32] {
-        let place = state as usize;
-        let start = place.checked_sub(1).map_or(0, |before| self.ends[before]);
-        &self.targets[start..self.ends[place]]
+        let slot = state as usize;
+        let start = slot.checked_sub(1).map_or(0, |before| self.ends[before]);
+        &self.targets[start..self.ends[slot]]
     }
 
     /// Whether `state` violates the condition of `property`.

@@ -27,8 +27,8 @@ impl Level {
 
     /// The path to the state with number `index`.
     pub(super) fn path(&self, index: usize) -> &[u16] {
-        let place = (index - self.first) * self.steps;
-        &self.paths[place..place + self.steps]
+        let slot = (index - self.first) * self.steps;
+        &self.paths[slot..slot + self.steps]
     }
 
     /// Adds a path to state `index`. New states come in order.
@@ -38,8 +38,8 @@ impl Level {
             self.len += 1;
             self.paths.extend_from_slice(path);
         } else if path < self.path(index) {
-            let place = (index - self.first) * self.steps;
-            self.paths[place..place + self.steps].copy_from_slice(path);
+            let slot = (index - self.first) * self.steps;
+            self.paths[slot..slot + self.steps].copy_from_slice(path);
         }
     }
 

@@ -114,8 +114,8 @@ impl<'a> Peer<'a> {
     pub(super) fn expand(&mut self, handle: &SearchHandle) -> bool {
         let end = self.order.len().min(self.expanded + SLICE);
         handle.visit(end - self.expanded);
-        for place in self.expanded..end {
-            self.expand_state(self.order[place] as usize, handle);
+        for slot in self.expanded..end {
+            self.expand_state(self.order[slot] as usize, handle);
         }
         self.expanded = end;
         end < self.order.len()

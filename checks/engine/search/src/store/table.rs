@@ -57,14 +57,14 @@ impl Table {
 
     /// The number of the row with this digest for which `is` returns true.
     pub(crate) fn find(&self, digest: u64, is: impl Fn(u32) -> bool) -> Option<u32> {
-        let mut place = self.home(digest);
-        while let slot = self.slot(place)
+        let mut position = self.home(digest);
+        while let slot = self.slot(position)
             && slot != EMPTY
         {
             if self.may_be(slot, digest) && is(self.number(slot)) {
                 return Some(self.number(slot));
             }
-            place = self.after(place);
+            position = self.after(position);
         }
         None
     }
@@ -77,25 +77,25 @@ impl Table {
         new: u32,
         is: impl Fn(u32) -> bool,
     ) -> Option<usize> {
-        let mut place = self.home(digest);
+        let mut position = self.home(digest);
         loop {
-            let slot = self.slot(place);
+            let slot = self.slot(position);
             if slot == EMPTY {
                 self.len += 1;
-                self.set(place, (new + 1) << self.tag_bits | digest as u32 & self.tag_mask());
-                return Some(place);
+                self.set(position, (new + 1) << self.tag_bits | digest as u32 & self.tag_mask());
+                return Some(position);
             }
             if self.may_be(slot, digest) && is(self.number(slot)) {
                 return None;
             }
-            place = self.after(place);
+            position = self.after(position);
         }
     }
 
-    /// Changes the number of the row in the slot `place`.
-    pub(crate) fn renumber(&mut self, place: usize, number: u32) {
-        let tag = self.slot(place) & self.tag_mask();
-        self.set(place, (number + 1) << self.tag_bits | tag);
+    /// Changes the number of the row in the slot `slot`.
+    pub(crate) fn renumber(&mut self, slot: usize, number: u32) {
+        let tag = self.slot(slot) & self.tag_mask();
+        self.set(slot, (number + 1) << self.tag_bits | tag);
     }
 
     /// Whether `more` rows fit without growing.
@@ -141,12 +141,12 @@ impl Table {
         self.segments.len() * SEGMENT
     }
 
-    fn slot(&self, place: usize) -> Slot {
-        self.segments[place / SEGMENT][place % SEGMENT]
+    fn slot(&self, slot: usize) -> Slot {
+        self.segments[slot / SEGMENT][slot % SEGMENT]
     }
 
-    fn set(&mut self, place: usize, slot: Slot) {
-        self.segments[place / SEGMENT][place % SEGMENT] = slot;
+    fn set(&mut self, position: usize, slot: Slot) {
+        self.segments[position / SEGMENT][position % SEGMENT] = slot;
     }
 
     const fn tag_mask(&self) -> u32 {
@@ -166,8 +166,8 @@ impl Table {
         (((digest >> 32) * self.size() as u64) >> 32) as usize
     }
 
-    const fn after(&self, place: usize) -> usize {
-        if place + 1 == self.size() { 0 } else { place + 1 }
+    const fn after(&self, slot: usize) -> usize {
+        if slot + 1 == self.size() { 0 } else { slot + 1 }
     }
 }
 
@@ -214,10 +214,10 @@ mod tests {
                 }
                 let is = |other: u32| rows[(other - base) as usize] == *row;
                 prop_assert_eq!(table.find(digest(row), is), expected.get(row).copied());
-                let place = table.insert(digest(row), number + 1, |other| other <= number && is(other));
-                prop_assert_eq!(place.is_some(), !expected.contains_key(row));
-                if let Some(place) = place {
-                    table.renumber(place, number);
+                let slot = table.insert(digest(row), number + 1, |other| other <= number && is(other));
+                prop_assert_eq!(slot.is_some(), !expected.contains_key(row));
+                if let Some(slot) = slot {
+                    table.renumber(slot, number);
                     expected.insert(*row, number);
                 }
                 prop_assert!(table.find(digest(row), is).is_some());

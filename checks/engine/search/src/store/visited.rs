@@ -123,8 +123,8 @@ impl Visited {
                         Some(before) => are_same(batch.row(before as usize), row),
                         None => rows.is(index as usize, row),
                     };
-                    let place = table.insert(batch.digests()[*at], base + *at as u32, is);
-                    new.extend(place.map(|place| (*at, place)));
+                    let slot = table.insert(batch.digests()[*at], base + *at as u32, is);
+                    new.extend(slot.map(|slot| (*at, slot)));
                 }
             }
         });
@@ -141,10 +141,10 @@ impl Visited {
         }
         threads.each(self.tables.iter_mut().zip(&self.new), |(table, new)| {
             let mut number = 0;
-            for (at, place) in new {
+            for (at, slot) in new {
                 // Both are sorted, and the table has a subset of all.
                 number += order[number..].iter().take_while(|other| *other < at).count();
-                table.renumber(*place, base + number as u32);
+                table.renumber(*slot, base + number as u32);
             }
         });
         Ok(())

@@ -11,7 +11,7 @@ use std::path::Path;
 use syn::File;
 use syn::visit::Visit;
 
-use crate::fault::{Edit, Fault, Place};
+use crate::fault::{Edit, Fault, Site};
 use switches::Switches;
 
 /// A source with switches for its mutants.
@@ -20,20 +20,20 @@ pub(crate) struct Switched {
     pub(crate) edits: Vec<Edit>,
     /// The mutants, numbered consecutively.
     pub(crate) faults: Vec<Fault>,
-    /// The place of each mutant.
-    pub(crate) places: Vec<Place>,
-    /// The places at which calls and loop iterations are counted.
-    pub(crate) counters: Vec<Place>,
+    /// The site of each mutant.
+    pub(crate) sites: Vec<Site>,
+    /// The sites at which calls and loop iterations are counted.
+    pub(crate) counters: Vec<Site>,
 }
 
-/// Derives the mutants of `file`, numbered from `first`. Places that the compiler has `refused` are
+/// Derives the mutants of `file`, numbered from `first`. Sites that the compiler has `refused` are
 /// left out.
 pub(crate) fn derive(
     file: &Path,
     text: &str,
     syntax: &File,
     first: u32,
-    refused: &BTreeSet<Place>,
+    refused: &BTreeSet<Site>,
 ) -> Switched {
     let mut switches = Switches::new(file, text, first, refused);
     switches.visit_file(syntax);

@@ -9,7 +9,7 @@ use syn::Block;
 use syn::spanned::Spanned;
 
 use super::Switched;
-use crate::fault::{Edit, Fault, Place};
+use crate::fault::{Edit, Fault, Site};
 
 /// The length of quoted code in descriptions.
 const LONGEST: usize = 90;
@@ -19,7 +19,7 @@ pub(super) struct Switches<'a> {
     file: &'a Path,
     text: &'a str,
     first: u32,
-    refused: &'a BTreeSet<Place>,
+    refused: &'a BTreeSet<Site>,
     /// The function that is visited, and its lines.
     pub(super) function: String,
     pub(super) lines: RangeInclusive<usize>,
@@ -31,7 +31,7 @@ impl<'a> Switches<'a> {
         file: &'a Path,
         text: &'a str,
         first: u32,
-        refused: &'a BTreeSet<Place>,
+        refused: &'a BTreeSet<Site>,
     ) -> Self {
         let switched = Switched::default();
         let (function, lines) = (String::new(), 1..=1);
@@ -57,16 +57,16 @@ impl<'a> Switches<'a> {
         told: impl IntoIterator<Item = String>,
     ) -> Option<u32> {
         let range = node.span().byte_range();
-        let place = Place { start: range.start, end: range.end, operator: operator.to_owned() };
-        if self.refused.contains(&place) {
+        let site = Site { start: range.start, end: range.end, operator: operator.to_owned() };
+        if self.refused.contains(&site) {
             return None;
         }
         let first = self.first + u32::try_from(self.switched.faults.len()).ok()?;
         let start = node.span().start();
         // `a && b` and its operand `a` begin at the same column. Results are looked up by name, so
         // their variants are numbered together.
-        let is_namesake = |other: &&Place| other.start == place.start && other.operator == operator;
-        let taken = self.switched.places.iter().filter(is_namesake).count();
+        let is_namesake = |other: &&Site| other.start == site.start && other.operator == operator;
+        let taken = self.switched.sites.iter().filter(is_namesake).count();
         for (variant, what) in (taken..).zip(told) {
             let stem = self.file.with_extension("");
             let name = stem.file_name().map(|name| name.display().to_string()).unwrap_or_default();
@@ -79,7 +79,7 @@ impl<'a> Switches<'a> {
                 lines: self.lines.clone(),
                 is_derived: true,
             });
-            self.switched.places.push(place.clone());
+            self.switched.sites.push(site.clone());
         }
         Some(first)
     }
@@ -88,10 +88,10 @@ impl<'a> Switches<'a> {
     /// example in a constant.
     pub(super) fn count(&mut self, block: &Block, counter: &str) {
         let brace = block.brace_token.span.open().byte_range();
-        let place = Place { start: brace.start, end: brace.end, operator: "counter".to_owned() };
-        if !self.refused.contains(&place) {
+        let site = Site { start: brace.start, end: brace.end, operator: "counter".to_owned() };
+        if !self.refused.contains(&site) {
             self.insert(brace.end, counter);
-            self.switched.counters.push(place);
+            self.switched.counters.push(site);
         }
     }
 

@@ -23,7 +23,7 @@ const PAGE_WITHIN: Duration = Duration::from_secs(2);
 
 pub(super) struct Nodes {
     folder: PathBuf,
-    places: Vec<Place>,
+    places: Vec<Addresses>,
     children: Vec<Option<Child>>,
     disks: Vec<Synced>,
     are_held: bool,
@@ -32,7 +32,7 @@ pub(super) struct Nodes {
 
 /// The addresses of a node.
 #[derive(Clone, Copy)]
-struct Place {
+struct Addresses {
     ends: Ends,
     resp: SocketAddr,
     admin: SocketAddr,
@@ -49,7 +49,7 @@ impl Nodes {
         let mut places = Vec::new();
         for _ in 0..told.replicas {
             let ends = Ends { peers: free()?, client: free()? };
-            places.push(Place { ends, resp: free()?, admin: free()? });
+            places.push(Addresses { ends, resp: free()?, admin: free()? });
         }
         let children = places.iter().map(|_| None).collect();
         let disks = places.iter().map(|_| Synced::default()).collect();
@@ -84,7 +84,7 @@ impl Nodes {
         for (id, place) in self.places.iter().enumerate() {
             let Ends { peers, client } =
                 relay.ends(of, id).map_err(Failure::of)?.unwrap_or(place.ends);
-            let Place { resp, admin, .. } = place;
+            let Addresses { resp, admin, .. } = place;
             let _ = write!(
                 text,
                 "\n[[replicas]]\nid = {id}\npeers = \"{peers}\"\nclient = \"{client}\"\nresp = \"{resp}\"\nadmin = \"{admin}\"\n"

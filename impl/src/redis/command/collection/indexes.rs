@@ -139,12 +139,12 @@ impl Index {
     }
 
     fn replace(&mut self, old: &[u8], new: &[u8]) {
-        let places = BTreeMap::from_iter(
+        let indices = BTreeMap::from_iter(
             decode(old).filter_map(|(name, _)| Some((name, self.entries.remove(name)?.0))),
         );
         for (name, value) in decode(new) {
             self.inserted += 1;
-            let at = places.get(name).copied().unwrap_or(self.inserted);
+            let at = indices.get(name).copied().unwrap_or(self.inserted);
             self.entries.insert(name.to_vec(), (at, value.to_vec()));
         }
         (self.bytes, self.is_changed) = (self.bytes - old.len() + new.len(), true);

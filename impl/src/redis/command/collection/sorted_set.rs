@@ -102,9 +102,9 @@ impl<'a> SortedSet<'a> {
     }
 
     fn scores(&self, names: &'a [Vec<u8>]) -> Vec<Response> {
-        let places = locate(&self.members, names);
+        let indices = locate(&self.members, names);
         let score = |at: &usize| Response::double(self.members[*at].1);
-        names.iter().map(|name| places.get(&**name).map_or(Response::Nil, score)).collect()
+        names.iter().map(|name| indices.get(&**name).map_or(Response::Nil, score)).collect()
     }
 
     /// `ZPOPMIN key [count]`
@@ -130,16 +130,16 @@ impl<'a> SortedSet<'a> {
     /// `ZADD key [NX | XX] [GT | LT] [CH] [INCR] score member ...`
     fn add(&mut self, mut options: Options, words: &'a [Vec<u8>]) -> Result<Response, Response> {
         let pairs = options.parse(words).map_err(Response::error)?;
-        let mut places = locate(&self.members, pairs.iter().map(|[_, name]| name));
+        let mut indices = locate(&self.members, pairs.iter().map(|[_, name]| name));
         let (before, mut last) = (self.members.len(), None);
         for [score, name] in pairs {
             let mut score =
                 float(score).ok_or_else(|| Response::error("value is not a valid float"))?;
-            match places.get(&**name) {
+            match indices.get(&**name) {
                 None if options.only_existing => continue,
                 Some(_) if options.only_new => continue,
                 None => {
-                    places.insert(name, self.members.len());
+                    indices.insert(name, self.members.len());
                     self.members.push((name, score));
                 }
                 Some(at) => {

@@ -124,8 +124,8 @@ fn staleness_of_no_versions_is_regularity() {
 
 #[test]
 fn guarantees_are_listed_after_none_that_they_imply() {
-    for (place, guarantee) in Guarantee::ALL.iter().enumerate() {
-        let earlier = &Guarantee::ALL[..place];
+    for (index, guarantee) in Guarantee::ALL.iter().enumerate() {
+        let earlier = &Guarantee::ALL[..index];
         assert!(!earlier.iter().any(|earlier| guarantee.implies(*earlier)), "{guarantee}");
     }
 }

@@ -50,9 +50,9 @@ fn choices(history: &History) -> Vec<Vec<Transaction>> {
     for chosen in 0..1_u32 << ids.len() {
         let mut transactions = Vec::new();
         let mut is_possible = true;
-        for (place, id) in ids.iter().enumerate() {
+        for (index, id) in ids.iter().enumerate() {
             let record = history.get(*id).expect("it was invoked");
-            let takes_part = chosen >> place & 1 == 1;
+            let takes_part = chosen >> index & 1 == 1;
             is_possible &= takes_part || record.returned.is_none();
             if takes_part {
                 transactions.push(transaction(&record.operation, record.outcome()));
@@ -94,9 +94,9 @@ fn permutations(of: usize) -> Vec<Vec<usize>> {
     let Some(last) = of.checked_sub(1) else { return vec![Vec::new()] };
     let mut all = Vec::new();
     for shorter in permutations(last) {
-        for place in 0..=shorter.len() {
+        for index in 0..=shorter.len() {
             let mut longer = shorter.clone();
-            longer.insert(place, last);
+            longer.insert(index, last);
             all.push(longer);
         }
     }
@@ -176,7 +176,7 @@ pub(super) fn parallel_snapshot_isolated(history: &History) -> bool {
                 let sees: BTreeSet<(usize, usize)> = pairs
                     .iter()
                     .enumerate()
-                    .filter(|(place, _)| chosen >> place & 1 == 1)
+                    .filter(|(index, _)| chosen >> index & 1 == 1)
                     .map(|(_, pair)| *pair)
                     .collect();
                 is_parallel_order(transactions, order, &sees)

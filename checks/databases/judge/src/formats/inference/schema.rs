@@ -125,10 +125,10 @@ impl Schema {
     /// `keys` of the next.
     fn join_names(&mut self, sample: &[(u32, Value)]) {
         let has = |map: &Value, name: &str| map.field(name).is_some_and(|value| !value.is_nil());
-        for place in 0..self.fields.len() {
-            let name = word(&self.fields[place].name);
+        for index in 0..self.fields.len() {
+            let name = word(&self.fields[index].name);
             let role =
-                roles(&unit(name).0).first().copied().filter(|_| self.fields[place].is_unknown);
+                roles(&unit(name).0).first().copied().filter(|_| self.fields[index].is_unknown);
             let other =
                 self.fields.iter().find(|field| Some(field.role) == role && !field.is_unknown);
             let Some(other) = other else { continue };
@@ -136,7 +136,7 @@ impl Schema {
                 |(_, map): &(u32, Value)| !(has(map, name) && has(map, word(&other.name)));
             if sample.iter().all(is_apart) {
                 let (role, digits) = (other.role, unit(name).1);
-                let field = &mut self.fields[place];
+                let field = &mut self.fields[index];
                 (field.role, field.digits, field.is_unknown) = (role, digits, false);
             }
         }

@@ -82,8 +82,8 @@ impl Schema {
             let (Some(id), Some(kind)) = (map.field(id), map.field(kind)) else { return false };
             if kind.word().is_some_and(begins) {
                 begun.push(id);
-            } else if let Some(place) = begun.iter().rposition(|known| *known == id) {
-                begun.swap_remove(place);
+            } else if let Some(index) = begun.iter().rposition(|known| *known == id) {
+                begun.swap_remove(index);
                 ended += 1;
             } else {
                 return false;

@@ -55,7 +55,7 @@ fn split(fields: &[(Value, Value)]) -> Option<Vec<Value>> {
 fn columns(fields: &[(Value, Value)]) -> Option<Vec<Value>> {
     let cells = |column: &Value| match column {
         Value::List(cells) => Some(cells.clone()),
-        Value::Map(cells) if cells.iter().all(|(place, _)| place.number().is_some()) => {
+        Value::Map(cells) if cells.iter().all(|(index, _)| index.number().is_some()) => {
             Some(cells.iter().map(|(_, cell)| cell.clone()).collect())
         }
         _ => None,
@@ -207,8 +207,8 @@ pub(crate) fn flat(entry: Value) -> Value {
                 let step = |(key, value)| Value::List(vec![function.clone(), key, value]);
                 let accesses = accesses.into_iter().map(step);
                 // Reads saw the state before the transaction's writes, so they come first.
-                let place = if is_read { 0 } else { steps.len() };
-                steps.splice(place..place, accesses);
+                let index = if is_read { 0 } else { steps.len() };
+                steps.splice(index..index, accesses);
             }
             Value::Map(inner) if nested => all.extend(inner),
             Value::List(attributes) if nested && attributes.iter().all(is_attribute) => {

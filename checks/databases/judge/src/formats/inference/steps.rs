@@ -71,7 +71,7 @@ fn join(
 ) -> Result<Vec<Operation>, Unusable> {
     let has_commits = operations.iter().any(|operation| &*operation.function == "commit");
     let mut joined: Vec<Joined> = Vec::new();
-    let mut places: FxHashMap<(Rc<str>, Value), usize> = FxHashMap::default();
+    let mut indices: FxHashMap<(Rc<str>, Value), usize> = FxHashMap::default();
     // A `begin` without a transaction id opens a transaction for the client's following statements.
     let mut open: FxHashMap<Rc<str>, Value> = FxHashMap::default();
     for (at, (operation, number)) in operations.into_iter().zip(numbers).enumerate() {
@@ -84,12 +84,12 @@ fn join(
         let is_open = has_commits && number.is_some();
         let ends = matches!(&*operation.function, "commit" | "rollback");
         let new = joined.len();
-        let place = number
-            .map_or(new, |number| *places.entry((Rc::clone(&process), number)).or_insert(new));
-        if place == new {
+        let index = number
+            .map_or(new, |number| *indices.entry((Rc::clone(&process), number)).or_insert(new));
+        if index == new {
             joined.push(Joined::new(&operation, is_open));
         }
-        joined[place].add(&operation)?;
+        joined[index].add(&operation)?;
         if ends {
             open.remove(&process);
         }

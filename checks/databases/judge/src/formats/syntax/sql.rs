@@ -80,9 +80,9 @@ impl<'t> Tokens<'t> {
         if is_negative {
             token = self.next()?;
         }
-        let numbered = token.strip_prefix(['$', '?']).and_then(|place| place.parse::<usize>().ok());
-        if let Some(place) = numbered {
-            return place.checked_sub(1).map(Term::Parameter);
+        let numbered = token.strip_prefix(['$', '?']).and_then(|index| index.parse::<usize>().ok());
+        if let Some(index) = numbered {
+            return index.checked_sub(1).map(Term::Parameter);
         }
         if token == "?" || token.starts_with([':', '@', '%', '$']) {
             // `%(key)s`
@@ -210,7 +210,7 @@ impl Statement {
     pub(crate) fn arguments(&self, parameters: &[Value]) -> Option<(Value, Option<Value>)> {
         let known = |term: &Term| match term {
             Term::Known(value) => Some(value.clone()),
-            Term::Parameter(place) => parameters.get(*place).cloned(),
+            Term::Parameter(index) => parameters.get(*index).cloned(),
         };
         let key = known(&self.key)?;
         let value = match &self.value {

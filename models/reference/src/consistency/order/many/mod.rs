@@ -19,7 +19,7 @@ mod plan;
 
 use std::collections::BTreeMap;
 
-use self::plan::{Place, Plan};
+use self::plan::{Plan, Slot};
 use super::Precedence;
 use crate::consistency::facts::Fact;
 use crate::consistency::history::Phase;
@@ -112,8 +112,8 @@ impl<'h> Plan<'_, 'h> {
 
     fn is_left(&self, situation: &Situation<'h>, index: usize) -> bool {
         match self.places[index] {
-            Place::InChain { chain, position } => position >= situation.progress.placed[chain],
-            Place::Alone { number } => !situation.taken.contains(number),
+            Slot::InChain { chain, position } => position >= situation.progress.placed[chain],
+            Slot::Alone { number } => !situation.taken.contains(number),
         }
     }
 
@@ -222,8 +222,8 @@ impl<'h> Plan<'_, 'h> {
         let content = fact.on(next.progress.contents[fact.register]);
         next.progress.contents[fact.register] = content.expect("a candidate can take effect");
         match self.places[index] {
-            Place::InChain { chain, .. } => next.progress.placed[chain] += 1,
-            Place::Alone { number } => next.taken.insert(number),
+            Slot::InChain { chain, .. } => next.progress.placed[chain] += 1,
+            Slot::Alone { number } => next.taken.insert(number),
         }
         next
     }

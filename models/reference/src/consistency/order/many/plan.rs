@@ -9,7 +9,7 @@ use crate::consistency::register::{Content, Found};
 
 /// Where an operation waits to be placed.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Place {
+pub(super) enum Slot {
     /// Behind those before it in a chain.
     InChain {
         /// Which chain.
@@ -38,7 +38,7 @@ pub(super) struct Plan<'f, 'h> {
     pub(super) chains: Vec<Vec<usize>>,
     /// Unanswered operations, in the order of their invocations.
     pub(super) alone: Vec<usize>,
-    pub(super) places: Vec<Place>,
+    pub(super) places: Vec<Slot>,
     /// Only operations in the same scope precede each other.
     pub(super) scope_of: Vec<usize>,
     pub(super) scopes: usize,
@@ -57,7 +57,7 @@ impl<'f, 'h> Plan<'f, 'h> {
             facts,
             chains: Vec::new(),
             alone: Vec::new(),
-            places: vec![Place::Alone { number: 0 }; facts.len()],
+            places: vec![Slot::Alone { number: 0 }; facts.len()],
             scope_of: Vec::new(),
             scopes: 0,
             registers,
@@ -92,7 +92,7 @@ impl<'f, 'h> Plan<'f, 'h> {
         for index in by_invocation {
             let fact = &self.facts[index];
             if !fact.is_settled() {
-                self.places[index] = Place::Alone { number: self.alone.len() };
+                self.places[index] = Slot::Alone { number: self.alone.len() };
                 self.alone.push(index);
                 continue;
             }
@@ -107,7 +107,7 @@ impl<'f, 'h> Plan<'f, 'h> {
                 latest.insert(line, chain);
             }
             let position = self.chains[chain].len() as u32;
-            self.places[index] = Place::InChain { chain, position };
+            self.places[index] = Slot::InChain { chain, position };
             self.chains[chain].push(index);
         }
     }
