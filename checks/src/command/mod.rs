@@ -58,27 +58,14 @@ claim. It prints the shortest trace to an unexpected violation. It also fails if
 no longer occurs, or takes a different number of steps.";
 
 const EXAMPLES: &str = "Examples:
-  check                                        run the quick checks of all protocols
-  check single-leader --threads 1              check one protocol; all flags of `run` work here
-  check --accept                               record an intended change of behaviour
-  check --since main                           compare verdicts, states and costs with a commit
-  check list deadlock                          list the scenarios about deadlocks
-  check run failover --tier all --threads 2    run all failover scenarios, including slow ones
-  check explain asynchronous-failover          print the shortest counterexample, with a diagram
-  check explore asynchronous-failover          step through that counterexample in a browser
-  check reenact asynchronous-failover          reproduce that counterexample on real processes
-  check ask single-leader --replicas 4 --ack k=1
-                                               find the guarantees of your own configuration
-  check simulate single-leader --replicas 5    take random walks through a larger cluster
-  check run generated                          run generated scenarios, which pair up features
-  check simulate --time 1m generated           take long random walks with all features at once
-  check prove                                  prove the theorems, for any number of replicas
-  check new my-protocol                        create a package for a protocol of your own
-  check run majority-elects --hosts hosts.txt --process 0
-                                               run the first of several processes of one search
-  check atlas leaderless --n 2                 tabulate the guarantees for each n, w and r
-  check bench                                  measure the speed and memory use of the search
-  check document --write                       update the generated parts of the manual
+  check                                      run the quick checks of all protocols
+  check single-leader                        check one protocol; all flags of `run` work here
+  check --accept                             record an intended change of behaviour
+  check list deadlock                        list the scenarios about deadlocks
+  check explain asynchronous-failover        print the shortest counterexample, with a diagram
+  check explore asynchronous-failover        step through that counterexample in a browser
+  check ask --design semi-synchronous --election majority
+                                             find the guarantees of a design with one change
 
 Exit codes:
   0  every result is as claimed (for `ask`: every guarantee holds)
@@ -96,24 +83,13 @@ const GROUPS: [(&str, &[&str]); 5] = [
     ("Other commands", &[]),
 ];
 
-/// [`EXAMPLES`], without those of commands that are not compiled in.
-fn examples() -> String {
-    let is_known =
-        |line: &&str| match line.strip_prefix("  check ").and_then(|it| it.split(' ').next()) {
-            Some("atlas" | "bench" | "document") => cfg!(feature = "documents"),
-            Some("reenact") => cfg!(feature = "judge"),
-            Some(_) | None => true,
-        };
-    EXAMPLES.lines().filter(is_known).collect::<Vec<_>>().join("\n")
-}
-
 /// The command line.
 #[derive(Debug, Parser)]
 #[command(
     name = "check",
     version,
     about = ABOUT,
-    after_help = examples(),
+    after_help = EXAMPLES,
     max_term_width = 100,
     infer_long_args = false,
     args_conflicts_with_subcommands = true

@@ -1,8 +1,10 @@
 //! Sums up each stage of a run in one line.
 
 use std::io::{self, IsTerminal, Write};
+use std::time::Duration;
 
 use holdfast_cluster::Verdict;
+use holdfast_text::{seconds, thousands};
 
 use super::prose::{paragraph, sum};
 use super::{Findings, Length, Tone, designs, random, single_replica, width};
@@ -13,7 +15,7 @@ use crate::run::stages::workloads::WorkloadResult;
 use crate::run::{STAGES, Stage};
 use crate::verdict::Status;
 
-/// A run of up to this many scenarios ends so soon that its stages get no lines on the way.
+/// A run of up to this many scenarios ends so soon that it prints nothing on the way.
 const FEW: usize = 20;
 
 pub(super) const MAPPING_IS_TRUSTED: &str = "An edited refinement mapping is trusted: no check shows that it is sound, so have it reviewed.";
@@ -134,7 +136,7 @@ fn generated(Findings { generated, .. }: &Findings<'_>) -> String {
     said
 }
 
-pub(super) fn stateright(findings: &Findings<'_>) -> String {
+fn stateright(findings: &Findings<'_>) -> String {
     let all = &findings.stateright;
     let (verdicts, scenarios) = (sum(all, |it| it.confirmed.len()), all.len());
     let mut said =
@@ -160,45 +162,55 @@ pub(super) fn stateright(findings: &Findings<'_>) -> String {
     said + "."
 }
 
-/// The lines of all stages, except that the handwritten scenarios get a common verdict. Those that
-/// passed are left out of a shortened report, and if they are on the screen already.
+/// The lines of all stages, except that the handwritten scenarios get a common verdict. A
+/// shortened report leaves out those that have passed and have no warning.
 pub(super) fn write(
     findings: &Findings<'_>,
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let is_own_table = |stage| stage == Stage::Table && findings.own_designs.is_some();
+    let needs_attention =
+        |it: &Line| it.status != Status::Fine || it.text.ends_with(MAPPING_IS_TRUSTED);
     lines(findings)
         .filter(|it| !it.stage.explores_scenarios() || is_own_table(it.stage))
-        .filter(|it| length == Length::Whole && !findings.is_watched || it.status != Status::Fine)
+        .filter(|it| length == Length::Whole || needs_attention(it))
         .try_for_each(|it| paragraph(Tone::of(it.status), &it.text, width, out))
 }
 
-/// Whether a person waits for the run, and so gets a line after each stage.
-pub(crate) fn is_awaited(plan: &Plan<'_>) -> bool {
-    io::stderr().is_terminal() && plan.options.announces && plan.scenarios.len() > FEW
+/// What a passing run has checked, in one line.
+pub(super) fn passed(findings: &Findings<'_>, took: Duration) -> String {
+    let generated: usize = findings.generated.iter().map(|it| it.kept).sum();
+    let counts = [
+        (findings.scenarios.len() + generated, "scenarios"),
+        (findings.workloads.iter().map(|it| it.passed).sum(), "workloads"),
+        (findings.random.iter().map(|it| it.runs).sum(), "random runs"),
+        (findings.theorems.len(), "theorems"),
+    ];
+    let counts = counts.iter().filter(|(count, _)| *count > 0);
+    let counts =
+        Vec::from_iter(counts.map(|(count, what)| format!("{} {what}", thousands(*count))));
+    format!("Passed in {}: {}.", seconds(took), counts.join(", "))
 }
 
-/// Shows a waiting person the line of a `stage` that has ended, and the table of designs.
+/// Shows a person who waits for the run the table of designs, or a `stage` that has not passed.
 pub(crate) fn ended(plan: &Plan<'_>, stage: Stage, findings: &Findings<'_>) {
-    let Some(line) = lines(findings).find(|it| it.stage == stage && is_awaited(plan)) else {
+    let is_awaited =
+        io::stderr().is_terminal() && plan.options.announces && plan.scenarios.len() > FEW;
+    let Some(line) = lines(findings).find(|it| it.stage == stage && is_awaited) else {
         return;
     };
     let out = &mut anstream::stderr();
     // Errors are ignored, because the report follows even if standard error is closed.
-    _ = paragraph(Tone::of(line.status), &line.text, width(), out);
-    if stage == Stage::Table
-        && line.status == Status::Fine
+    if line.status != Status::Fine {
+        _ = paragraph(Tone::of(line.status), &line.text, width(), out);
+    } else if stage == Stage::Table
         && plan.scenarios.len() > findings.scenarios.len()
         && let Some(table) =
             Designs::of(&Vec::from_iter(findings.scenarios.iter().map(|it| it.entry)), &|_| false)
     {
-        _ = paragraph(
-            Tone::Open,
-            "This table is preliminary. The other checks and the proofs follow.",
-            width(),
-            out,
-        );
+        let said = "This table is preliminary. The other checks and the proofs follow.";
+        _ = paragraph(Tone::Open, said, width(), out);
         _ = designs::write(&table, width(), out);
     }
 }

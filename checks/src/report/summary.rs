@@ -1,5 +1,5 @@
-//! Prints the summary of a run: the unexpected results, the table of designs, a line for each
-//! stage, and suggestions for what to run next.
+//! Prints the summary of a run: the unexpected results, the table of designs, what was
+//! checked, and suggestions for what to run next.
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -81,7 +81,6 @@ fn write_at(
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let Findings { scenarios, partition, .. } = findings;
     let differences = findings.differences();
     write_findings(findings, &differences, remarks, (width, length), out)?;
     let endless = findings.outcomes().filter_map(|Outcome { entry, judgement }| {
@@ -105,17 +104,14 @@ fn write_at(
     } else if !passed.is_empty() {
         paragraph(Tone::Good, passed.trim_end(), width, out)?;
     }
-    stages::write(findings, (width, length), out)?;
-    if !scenarios.is_empty() {
-        verdict(findings, took, width, out)?;
-    }
+    totals(findings, took, (width, length), out)?;
     unfinished(findings, width, out)?;
     let has = |protocol| findings.random.iter().any(|it| it.protocol == protocol);
     if has("single-leader") && !has("multi-leader-certification") && !findings.has_harm() {
         let said = "Certification runs on this protocol's log, and was not checked. After a change, check it too.";
         paragraph(Tone::Open, said, width, out)?;
     }
-    if let Some(partition) = partition {
+    if let Some(partition) = findings.partition {
         let said = format!(
             "This is partition {partition}. It says nothing about the scenarios and theorems in the other partitions."
         );
@@ -126,6 +122,21 @@ fn write_at(
         Length::Whole => next(findings, differences.first(), width, out),
         Length::Short => Ok(()),
     }
+}
+
+/// Prints how much was checked. Below the table of the built-in designs, one line is enough.
+fn totals(
+    findings: &Findings<'_>,
+    took: Duration,
+    (width, length): (usize, Length),
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    if findings.own_designs.is_none() && findings.designs().is_some() {
+        stages::write(findings, (width, Length::Short), out)?;
+        return paragraph(Tone::Good, &stages::passed(findings, took), width, out);
+    }
+    stages::write(findings, (width, length), out)?;
+    if findings.scenarios.is_empty() { Ok(()) } else { verdict(findings, took, width, out) }
 }
 
 /// Prints the headline, and then every unexpected result in order of severity.

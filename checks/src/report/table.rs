@@ -15,6 +15,7 @@ use super::{
 use crate::explore::{End, Exploration, Kept};
 use crate::outcome::differences::Difference;
 use crate::outcome::locate::Locate;
+use crate::run::Stage;
 use crate::verdict::{Finding, Judged, Judgement, Status, qualified, words};
 use holdfast_text::{seconds, thousands};
 
@@ -45,9 +46,12 @@ pub(super) fn write(
     super::random::write(&findings.random, width, out)?;
     generated::write(&findings.generated, findings.partition, width, out)?;
     theorems::write(&findings.theorems, findings.is_refinement_checked(), width, out)?;
-    let stateright = findings.stateright.first().map(|_| super::stages::stateright(findings));
-    for said in stateright
-        .into_iter()
+    let has_no_table = |stage| {
+        use Stage::{Backlogs, LongerWorkloads, Stateright, Vectors, Workloads};
+        matches!(stage, Vectors | Backlogs | Workloads | LongerWorkloads | Stateright)
+    };
+    for said in super::stages::lines(findings)
+        .filter_map(|it| has_no_table(it.stage).then_some(it.text))
         .chain(findings.untied())
         .chain(findings.other_findings(locator))
         .chain(findings.headline())

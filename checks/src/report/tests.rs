@@ -109,6 +109,11 @@ fn all_formats_agree_whichever_stage_fails() {
         Plan::new((&protocols, Owner::Holdfast), Some(&sources), options).expect("a protocol");
     let passed = run(&plan, &|_, _| ()).expect("the vectors can be read");
     assert_eq!((passed.status(), passed.headline()), (Status::Fine, None));
+    let [summary, all] = [Format::Summary, Format::Table].map(|it| printed(&passed, it));
+    assert!(summary.contains("Passed in "), "{summary}");
+    for count in ["Backlogs: ", "Small workloads: ", "Generated scenarios: ", "test vectors."] {
+        assert!(!summary.contains(count) && all.contains(count), "{count}\n{summary}");
+    }
     let junit = printed(&passed, Format::Junit);
     assert!(!junit.contains("<failure") && junit.contains(passed.single_replica[0].passed[0]));
     for (stage, name) in STAGES {

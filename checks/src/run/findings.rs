@@ -63,8 +63,6 @@ pub(crate) struct Findings<'a> {
     pub(crate) is_interrupted: bool,
     /// A sentence for each scenario with many more states than before.
     pub(crate) explosions: Vec<String>,
-    /// Whether a person has watched the stages end, in the terminal that gets the report.
-    pub(crate) is_watched: bool,
     /// The part of the run that was explored, unless all of it was.
     pub(crate) partition: Option<Partition>,
 }

@@ -24,6 +24,7 @@ const EXAMPLES: &str = "Examples:
   holdfast check                        check that every scenario has its expected result
   holdfast explore old-entries-count    step through a counterexample in the browser
   holdfast demo                         start three local nodes that redis-cli can talk to
+  holdfast demo --design locking        start them with another row of the table of designs
   holdfast ask postgresql               can PostgreSQL lose acknowledged writes?
   holdfast ask redis --config redis.conf
   holdfast reenact postgresql           reproduce such a loss on real servers
