@@ -7,45 +7,12 @@ use serde_json::{Value, json};
 use super::{Tone, columns, styled};
 use crate::designs::{Answer, COLUMNS, Cell, Designs, LATENCY, Latency};
 
-#[cfg(feature = "documents")]
-pub(crate) const LEGEND: [(&str, &str); 6] = [
-    (
-        "holds",
-        "true in every reachable state, with 3 copies, and the requests and faults named below.",
-    ),
-    (
-        "proved",
-        "follows from a theorem about an abstraction of the code, for any cluster size, and any number of lost messages, timeouts and crashes that leave the disks intact. For ABD, it covers plain reads and writes that are executed once.",
-    ),
-    ("no, loses", "a limit of the design, not a bug. The first column names one cause."),
-    (
-        "quorums intersect",
-        "any replicas that can serve while they are cut off from the others know every acknowledged write.",
-    ),
-    ("fresh", "a read returns the last acknowledged write, or a concurrent one."),
-    (
-        "ABD",
-        "the algorithm of Attiya, Bar-Noy and Dolev. A write first asks r of the n replicas for the latest version, and then stores the next one at w of them.",
-    ),
-];
-
-/// The meaning of `holds*`.
-pub(crate) const CALM: &str =
-    "After a failover, and for * always, convergence is checked in a few fault-free schedules.";
-
-/// The same for a terminal, in which the table and the stages have to fit 30 lines.
-pub(super) const SHORT_LEGEND: [&str; 3] = [
+/// The legend below the table in a terminal.
+pub(super) const LEGEND: [&str; 3] = [
     "holds: in every state with 3 copies. proved: for any number, in an abstraction of the code.",
     "no, loses: a limit of the design, not a bug. Two sites are 10 ms apart, and the far one 80 ms.",
-    CALM,
+    "Convergence after a failover, and wherever there is a *, was checked in only a few schedules.",
 ];
-
-#[cfg(feature = "documents")]
-pub(crate) const FAULTS: &str = "Messages may be late or lost. The first column tries a failover with a crash, skewed clocks, \
-    two writers with a timeout, and the loss of one machine. The next three try failovers, and the third and fourth also skewed clocks. \
-    Each of these trials has a fixed script of up to three requests. For the first four columns, a client at replica 0 and one at replica 1 also share any three writes, deletions and reads of one key, or two with certification. Links are then ordered, and replica 1 takes over the log, or replica 0 crashes in a design without one. \
-    No column tries a power failure or a restored disk. The last column is computed for two sites with a round trip of 10 ms, and a far site that is 80 ms from both. \
-    It is for a client at the first site, which has the leader, and for one at the far site. A range depends on the key.";
 
 /// The two lines of each column's heading.
 pub(crate) fn headings() -> impl Iterator<Item = [&'static str; 2]> {

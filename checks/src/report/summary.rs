@@ -100,7 +100,7 @@ fn write_at(
         let said = format!("{passed}This is what each design guarantees:");
         paragraph(Tone::of(findings.status()), &said, width, out)?;
         designs::write(&table, width, out)?;
-        designs::SHORT_LEGEND.iter().try_for_each(|it| paragraph(Tone::Quiet, it, width, out))?;
+        designs::LEGEND.iter().try_for_each(|it| paragraph(Tone::Quiet, it, width, out))?;
     } else if !passed.is_empty() {
         paragraph(Tone::Good, passed.trim_end(), width, out)?;
     }

@@ -3,7 +3,7 @@
 use super::tables::diagram;
 use crate::designs::{Answer, Cell, Designs, Row};
 use crate::report::Outcome;
-use crate::report::designs::{CALM, FAULTS, LEGEND, headings, milliseconds};
+use crate::report::designs::{headings, milliseconds};
 use crate::verdict::Status;
 
 const DIAGRAMS: &str = "spec-docs/reference/where-designs-fail.md";
@@ -37,8 +37,7 @@ pub(super) fn table(outcomes: &[&Outcome<'_>]) -> String {
         }
         text += &format!(" {} |\n", milliseconds(&row.latency));
     }
-    let legend = LEGEND.map(|(word, meaning)| format!("- *{word}:* {meaning}\n"));
-    format!("{text}\n{}\n{FAULTS} {CALM}\n", legend.concat())
+    text
 }
 
 /// The name of each design, and the settings that decide its row.
