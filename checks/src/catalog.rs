@@ -1,4 +1,4 @@
-//! The catalogue of all protocols. A protocol is one protocol with its settings and scenarios.
+//! The catalogue of all protocols.
 
 use std::sync::OnceLock;
 

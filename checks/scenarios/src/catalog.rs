@@ -207,7 +207,7 @@ fn generated<'a>(
         )
         .pop();
         let names = || protocol.single_replica_cases().into_iter().map(|case| case.name);
-        case.ok_or_else(|| Failure::Usage(unknown("world", name, names())))
+        case.ok_or_else(|| Failure::Usage(unknown("case", name, names())))
     } else {
         protocol.generated()?.scenario(features)
     };

@@ -121,10 +121,10 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         } else if status.facts().in_recovery() {
             Some(match status.facts().log() {
                 Some(_) => {
-                    "in doubt: the disk may have lost writes, so this replica waits until the others commit an entry. If they cannot, restart it with rejoin = \"trusted\". See spec-docs/nodes/runbook.md#a-disk-has-lost-synced-data"
+                    "recovering: the disk may have lost writes, so this replica waits until the others commit an entry. If they cannot, restart it with rejoin = \"trusted\". See spec-docs/nodes/runbook.md#a-disk-has-lost-synced-data"
                 }
                 None => {
-                    "in doubt: the disk may have lost writes, so this replica waits until all others have sent what they have"
+                    "recovering: the disk may have lost writes, so this replica waits until all others have sent what they have"
                 }
             })
         } else if is_outside(status.facts(), me) {

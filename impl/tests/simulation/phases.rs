@@ -37,7 +37,7 @@ const KV_DEADLINE: Duration = Duration::from_secs(5);
 /// The pause before a refused command is repeated.
 const RETRIED_AFTER: Duration = Duration::from_millis(200);
 
-/// Runs all phases. The world has the violation, if there is one.
+/// Runs all phases. The simulation has the violation, if there is one.
 pub(crate) fn run<P: Subject>(simulation: &mut Simulation<P>) {
     // A separate generator keeps these choices the same while a plan is shrunk.
     let random = &mut Random::new(simulation.plan.seed ^ 0x5eed);

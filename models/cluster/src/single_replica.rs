@@ -32,8 +32,8 @@ pub struct Alone<P: Protocol> {
     pub protocol: P,
     /// The replica that runs.
     pub me: ReplicaId,
-    /// Its faults. Each of [`FaultBudget::forgets`] lets it doubt its disk as it is: every older
-    /// copy is the disk of another state.
+    /// Its faults. Each of [`FaultBudget::forgets`] lets it begin a recovery with its disk as it
+    /// is: every older copy is the disk of another state.
     pub environment: Environment,
     /// What has to hold, and the witnesses that have to be reached. They see no other replica, and
     /// no history of clients.
@@ -143,7 +143,8 @@ impl<P: Protocol> Cluster<P> {
         true
     }
 
-    /// The crash after which a replica in isolation doubts its disk, if the budget allows another.
+    /// The crash after which a replica in isolation begins a recovery, if the budget allows
+    /// another.
     pub(crate) fn forgetting_alone(&self, state: &State<P>) -> Option<Action<P>> {
         let replica = self.isolation()?.me;
         let place = state.place(replica);

@@ -145,8 +145,7 @@ impl<P: Invariants> Laws<P> {
         });
     }
 
-    /// The only replica of a cluster does not doubt its disk: only other replicas can end a
-    /// recovery.
+    /// The only replica of a cluster begins no recovery: only other replicas can end a recovery.
     ///
     /// # Panics
     /// With the shortest life that was found, if the law is broken; and if no replica was the only

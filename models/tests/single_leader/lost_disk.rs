@@ -222,7 +222,7 @@ fn a_vote_does_not_count_for_a_later_incarnation_of_its_candidate() {
 }
 
 /// The others could never end its recovery. Its disk says so, too, or a later start among more
-/// members would doubt again.
+/// members would begin another recovery.
 #[test]
 fn one_of_two_replicas_takes_part_although_its_disk_has_forgotten() {
     let bench =

@@ -17,7 +17,7 @@ pub(super) fn cure(
     let after =
         |some: &[&Change]| some.iter().fold(chosen.clone(), |chosen, change| chosen.with(change));
     let mut some: Vec<_> = changes.iter().collect();
-    // A cure leaves no doubt that a change can remove.
+    // A cure leaves no uncertainty that a change can remove.
     let uncertainties = after(&some).uncertainties().len();
     // Several changes may lead to the same configuration of the model.
     let mut kept = Vec::new();

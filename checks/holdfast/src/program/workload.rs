@@ -135,7 +135,7 @@ impl Workload {
         Scenario {
             name: interned(&self.to_string()),
             rows: &[],
-            question: "Does the program keep its promises with these clients and faults?",
+            question: "Does the program keep its guarantees with these clients and faults?",
             tier: Tier::Quick,
             protocol: P::USUAL,
             environment: self.environment(P::NETWORK),

@@ -40,8 +40,8 @@ use crate::verdict::{Finding, Judgement, Kind, Statement, Status};
 use alike::{Alike, decides};
 use ways::ways;
 
-/// A question about some properties of a configuration, with the generated scenarios (scenarios)
-/// that decide it.
+/// A question about some properties of a configuration, with the generated scenarios that decide
+/// it.
 #[derive(Debug, Default)]
 pub struct Decision {
     wanted: Vec<&'static str>,

@@ -371,7 +371,7 @@ impl Generator {
         let properties = witness.into_iter().chain(judged).collect();
         let features = self.features.spelt(set);
         let question =
-            format!("Are the promises of nodes kept with {}?", features.replace('+', ", "));
+            format!("Are the guarantees of nodes kept with {}?", features.replace('+', ", "));
         let name = interned(&format!("{}{SEPARATOR}{features}", self.definition.name));
         let cluster = Cluster { properties, ..Cluster::facing(protocol, workload) };
         let mut scenario = AnyScenario::new(self.definition, name, cluster);

@@ -1,5 +1,5 @@
-//! Generated scenarios (*scenarios* in the code). They are small scenarios that combine a few
-//! features, within the checked designs of a protocol.
+//! Generated scenarios are small scenarios that combine a few features, within the checked designs
+//! of a protocol.
 //!
 //! A *feature* is either a value of a setting or an event. An event is a fault, a kind of request,
 //! a prepared initial state, or an action of an operator. A scenario is named after its features,

@@ -77,7 +77,7 @@ pub(super) fn says(
         }
         name => {
             let verb = if is_kept { "keeps" } else { "can break" };
-            return format!("{subject} {verb} the promise \"{name}\"");
+            return format!("{subject} {verb} the guarantee \"{name}\"");
         }
     };
     format!("{subject} {}", if is_kept { kept } else { broken })

@@ -280,7 +280,7 @@ function propertyRow({ name, kind, rule, added }, index, frame) {
 
 async function showChoices() {
   const path = pathHere();
-  // The steps of a preparation and of a calm period are fixed.
+  // The steps of a preparation and of a fault-free period are fixed.
   byId("live").hidden = shown.at < shown.film.prepared || shown.at > (shown.film.calm ?? Infinity);
   byId("choices").replaceChildren();
   const choices = await ask(`/.states/${path.join("/")}`);

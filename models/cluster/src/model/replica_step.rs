@@ -265,7 +265,7 @@ impl<P: Protocol> Cluster<P> {
         crash == Crash::Permanent || self.environment.network == NetworkKind::Fifo
     }
 
-    /// Replaces a replica's disk state, if its protocol doubts that this is all that was synced.
+    /// Replaces a replica's disk state, if its protocol recovers from this crash.
     fn begin_recovery(&self, state: &mut State<P>, replica: ReplicaId, crash: Crash) {
         let is_short = crash == Crash::Forgetful && !self.environment.unnoticed;
         let place = state.place_mut(replica);

@@ -39,8 +39,8 @@ pub struct Place<P: Protocol> {
     pub clock: Timestamp,
     /// By how many ticks the clock has been set ahead, or back if negative.
     pub set_by: i64,
-    /// How often its replica had to doubt its disk. Kept outside that disk, so that no copy resets
-    /// it.
+    /// How often its replica had to recover from a possible loss of synced data. Kept outside that
+    /// disk, so that no copy resets it.
     pub doubts: u64,
     /// Whether its replica has gone down for good.
     pub is_gone: bool,

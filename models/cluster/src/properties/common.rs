@@ -126,7 +126,7 @@ impl<P: Remembering> Property<P> {
                 .all(|(id, replica)| view.disk(id).synced.as_deref() == Some(P::durable(replica)))
         });
 
-        /// A replica is recovering, in case its disk has forgotten something.
+        /// A replica is recovering, because its disk may have lost synced data.
         pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
             view.running().any(|(_, replica)| P::is_recovering(replica))
         });

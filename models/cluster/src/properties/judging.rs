@@ -16,7 +16,7 @@ pub trait Remembering: Protocol {
     /// The durable state of a running replica.
     fn durable(replica: &Self::Replica) -> &Self::Durable;
 
-    /// Whether a replica is recovering, in case its disk has forgotten something.
+    /// Whether a replica is recovering, because its disk may have lost synced data.
     fn is_recovering(replica: &Self::Replica) -> bool;
 }
 

@@ -319,7 +319,7 @@ impl<'a, P: Protocol> View<'a, P> {
         self.own().shared_place(replica)
     }
 
-    /// How often `replica` had to doubt its disk.
+    /// How often `replica` had to recover from a possible loss of synced data.
     #[must_use]
     pub fn doubts(&self, replica: ReplicaId) -> u64 {
         self.reads.look_at(replica);

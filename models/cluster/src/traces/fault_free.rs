@@ -204,7 +204,7 @@ impl<P: Narrate> Narrator<'_, P> {
         let is_fired = |it: &Event<P>| matches!(it, Event::Act(Action::Fire { .. }));
         let headline = match self.events[last + 1..].iter().any(|it| is_fired(&it.0)) {
             true => "Timers go on firing, but the replicas stay as they are",
-            false => "The calm period ends",
+            false => "The fault-free period ends",
         };
         (!is_answer).then(|| aside(headline.to_owned()))
     }

@@ -44,7 +44,7 @@ impl<P: Invariants> Network<P> {
     /// something.
     ///
     /// # Panics
-    /// If the protocol does not doubt such a disk.
+    /// If the protocol begins no recovery for such a disk.
     pub fn forget(&mut self, me: u8, disk: &P::Durable, nonce: u64) {
         self.at(me, |replica| {
             let doubted = replica.protocol.doubting(disk, true, nonce);

@@ -1,6 +1,5 @@
 //! Recovers a replica whose disk may have lost synced data, for example after a restore from a
-//! backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the
-//! recovering state `recovering`.
+//! backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3).
 //!
 //! The recovery keeps this invariant: a replica that answers queries has every acknowledged update
 //! and every Paxos ballot that it was counted for, or later ones. It holds while fewer disks lose

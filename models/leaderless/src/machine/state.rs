@@ -1,8 +1,7 @@
 //! Defines the state of a replica: its data, the requests that it coordinates, and the part that it
 //! persists.
 //!
-//! In identifiers, the *homes* of a key are the n replicas that store the key, and `recovering` is
-//! the recovery from a loss of synced data.
+//! In identifiers, the *homes* of a key are the n replicas that store the key.
 
 use std::collections::BTreeMap;
 

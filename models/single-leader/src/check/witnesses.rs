@@ -49,7 +49,7 @@ properties! { for SingleLeader;
         }
     );
 
-    /// A replica is recovering, in case its disk has forgotten something.
+    /// A replica is recovering, because its disk may have lost synced data.
     pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
         replicas(view).any(|(_, replica)| replica.recovering.is_some())
     });

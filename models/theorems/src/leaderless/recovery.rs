@@ -11,7 +11,7 @@ use super::{Replica, Version, WriteQuorum, stores};
 
 state! {
     /// One register, and the last recovery. Answers with an earlier nonce are ignored, so a new
-    /// doubt clears them.
+    /// recovery clears them.
     pub struct Recovering {
         /// {replica} holds {version} or a newer one
         holds(replica: Replica, version: Version),

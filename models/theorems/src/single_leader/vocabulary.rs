@@ -22,7 +22,7 @@ sorts! {
     Members,
     /// A version of the registry.
     Version,
-    /// The nonce of a return from doubt.
+    /// The nonce of a recovery.
     Nonce,
 }
 

@@ -1,5 +1,5 @@
 //! Recovers a replica whose disk may have lost synced data, for example because it was restored
-//! from a backup. The code calls the state of such a replica `recovering`.
+//! from a backup.
 //!
 //! The recovery keeps this invariant: an id (dot) names only one update. Its rounds are in
 //! [`holdfast_contract::recovery`], and this file has what they do to a convergent replica.

@@ -1,5 +1,5 @@
 //! Recovers a region whose disk may have lost synced data, for example because it was restored from
-//! a backup. The code calls the state of such a region `recovering`.
+//! a backup.
 //!
 //! The recovery keeps this invariant: a number in a region's log names only one entry. Its rounds
 //! are in [`holdfast_contract::recovery`], and this file has what they do to a region.

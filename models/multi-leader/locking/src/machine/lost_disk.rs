@@ -1,6 +1,5 @@
 //! Recovery of a replica whose disk may have lost synced data, for example because it was restored
-//! from a backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls
-//! this state `recovering`.
+//! from a backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3).
 //!
 //! The recovery keeps this invariant: every replica that is not recovering has applied or prepared
 //! each committed transaction. A recovering replica takes no part in transactions, and needs two

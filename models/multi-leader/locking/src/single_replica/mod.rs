@@ -21,7 +21,7 @@ use crate::Locking;
 pub const STEPS_ARE_RIGHT: Property<Locking> =
     Property::right_steps(|view| view.every_step(is_right));
 
-/// For a replica that doubts its disk, only the postconditions are checked.
+/// For a recovering replica, only the postconditions are checked.
 fn is_right(step: &Handled<'_, Locking>) -> Result<(), String> {
     let mut disks = [step.before, step.after].into_iter().flat_map(|it| &it.disk.synced);
     if disks.all(|disk| disk.recovering.is_none()) {

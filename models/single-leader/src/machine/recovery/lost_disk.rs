@@ -1,5 +1,4 @@
-//! Recovers a replica whose disk may have lost synced data. The code calls such a replica
-//! *recovering*.
+//! Recovers a replica whose disk may have lost synced data. Such a replica is *recovering*.
 //!
 //! Raft relies on each replica remembering its acknowledgements and votes. A recovering replica may
 //! have lost some of them. So it copies the log like any follower, but it does not acknowledge,

@@ -23,7 +23,7 @@ pub(super) fn is_involved(step: &Handled<'_, SingleLeader>) -> bool {
     either(step, |machine| machine.nonce.is_some())
 }
 
-/// Whether the step may be of a run with doubt, in which the members stay.
+/// Whether the step may be of a run with a recovery, in which the members stay.
 pub(super) fn may_follow(step: &Handled<'_, SingleLeader>) -> bool {
     let changes = |Machine { durable, .. }: Machine<'_>| {
         durable.snapshot.members != step.protocol.members

@@ -59,7 +59,7 @@ impl Postconditions<'_> {
     }
 
     fn may_start_election(&self) -> bool {
-        // A pre-vote was granted before a later lease or doubt.
+        // A pre-vote was granted before a later lease or recovery.
         self.could_lead() && (self.may_vote() || matches!(self.was.contact, Contact::Missed(_)))
     }
 
