@@ -254,7 +254,8 @@ fn remaining(findings: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) ->
             );
             sentences.extend(findings.gaps.first().map(|gap| {
                 format!(
-                    "If a stage cannot deliver something, list it with the reason in the protocol's `NEVER_DELIVERED`, \
+                    "If a stage cannot deliver something, list it with the reason in `never_delivered` of the protocol's \
+                     definition (`NEVER_DELIVERED` in your own package), \
                      for example as \"{gap}\"."
                 )
             }));

@@ -23,7 +23,7 @@ pub const DESIGNS: Designs<PrimaryBackup> = Designs::of(&[
     ),
 ]);
 
-/// Messages are lost, late and out of order; lost ones may be repeated once.
+/// Messages are late, duplicated and out of order. A timer may repeat them once.
 const WORLD: Environment =
     Environment { faults: FaultBudget { repeats: 1, ..FaultBudget::NONE }, ..Environment::CALM };
 

@@ -1,5 +1,4 @@
-//! The budgets for a cluster's traffic and delays. `spec-docs/nodes/configuration.md` states the
-//! same constants.
+//! The budgets for a cluster's traffic and delays.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! The two ways in which a message is lost for good.
+//! The steps that lose a message for good. A crash of its receiver can lose it too, but a partition
+//! only delays it.
 //!
 //! While its sender runs, the network may lose any message, at the price of one loss from the fault
 //! budget. While its sender is down, the message may turn out to have been lost in the crash, for
