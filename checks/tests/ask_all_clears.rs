@@ -278,7 +278,11 @@ fn weaker_guarantees_are_answered_in_words_and_with_a_change_that_is_proved() {
     let ask =
         |property| check(&["ask", "single-leader", "--read", "follower", "--property", property]);
     let bounded = ask("bounded-staleness");
-    assert!(bounded.out.contains("can break the guarantee \"bounded-staleness\""), "{}", bounded.out);
+    assert!(
+        bounded.out.contains("can break the guarantee \"bounded-staleness\""),
+        "{}",
+        bounded.out
+    );
     let regular = ask("regular");
     assert!(
         regular

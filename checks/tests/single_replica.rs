@@ -59,7 +59,10 @@ fn each_protocol_of_nodes_has_every_size_and_every_setting() {
 
 #[test]
 fn a_run_reports_its_replicas_alone() {
-    let scenarios = find_protocol(&protocols(), "home-region").expect("it is built").alone().len();
+    let scenarios = find_protocol(&protocols(), "home-region")
+        .expect("it is built")
+        .single_replica_cases()
+        .len();
     let ran = check(&["run", "home-region:alone", "--format", "json"]);
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
     let report: Value = serde_json::from_str(&ran.out).expect("it is JSON");

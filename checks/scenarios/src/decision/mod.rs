@@ -171,7 +171,7 @@ impl Decision {
         let fewer = enough.as_ref().map(|(count, _)| *count);
         let configuration = enough.as_ref().map_or(configuration, |(_, smaller)| smaller);
         let other_sizes = match protocol {
-            Some(protocol) => safeguards::scenarios(protocol, configuration, properties)?,
+            Some(protocol) => safeguards::attempts(protocol, configuration, properties)?,
             None => Vec::new(),
         };
         let mut scenarios = configuration.own_scenarios(properties)?;

@@ -68,7 +68,7 @@ pub fn sizes_in(protocol: &AnyProtocol, configuration: &Configuration, name: &st
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub(crate) fn scenarios(
+pub(crate) fn attempts(
     protocol: &AnyProtocol,
     configuration: &Configuration,
     properties: &[&'static str],
