@@ -300,7 +300,7 @@ fn transactions_that_miss_each_other_are_asked_about_where_there_are_any() {
 }
 
 #[test]
-fn families_have_the_names_that_people_use_and_subjects_lead_to_scenarios() {
+fn protocols_have_the_names_that_people_use_and_subjects_lead_to_scenarios() {
     let asked = check(&["ask", "raft", "--time", "0s"]);
     assert!(asked.err.is_empty(), "{}", asked.err);
     let refused = run(&["ask", "failover"]);

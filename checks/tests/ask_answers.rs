@@ -74,7 +74,7 @@ fn a_single_replica_loses_writes_by_restarting() {
 }
 
 #[test]
-fn families_are_told_which_setting_to_change() {
+fn protocols_are_told_which_setting_to_change() {
     let asked = check(&LOSES[..6]);
     assert_eq!((asked.code, asked.err.as_str()), (1, ""), "{}", asked.out);
     let text = asked.out.replace('\n', " ");

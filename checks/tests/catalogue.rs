@@ -32,7 +32,7 @@ fn known_rows(protocol: &str) -> BTreeSet<String> {
         "multi-leader-locking" => &rows('B', 1..=4, &[]) | &rows('D', 1..=4, &[2]),
         "multi-leader-certification" => &rows('B', 5..=13, &[6]) | &rows('D', 1..=4, &[2]),
         "sharded" => BTreeSet::new(),
-        unknown => panic!("which rows does the family {unknown} decide?"),
+        unknown => panic!("which rows does the protocol {unknown} decide?"),
     }
 }
 
@@ -279,7 +279,7 @@ fn the_literature_is_about_known_facts() {
     let known: BTreeSet<_> =
         protocols().iter().flat_map(|protocol| known_rows(protocol.name)).collect();
     for fact in literature::facts() {
-        assert!(known.contains(fact), "{fact} is cited, and no family decides it");
+        assert!(known.contains(fact), "{fact} is cited, and no protocol decides it");
     }
     let raft = literature::sources(&["A37"]).collect::<Vec<_>>();
     assert!(matches!(raft[..], [source] if source.contains("Raft")), "{raft:?}");

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-/// The folder of each protocol, the feature that compiles it, and the protocol of its scenarios.
+/// The folder of each protocol, the feature that compiles it, and its name in the catalogue.
 pub(crate) const PROTOCOLS: [(&str, &str, &str); 7] = [
     ("models/single-leader", "single-leader", "single-leader"),
     ("models/leaderless", "leaderless", "leaderless"),

@@ -1,5 +1,4 @@
-//! The catalogue lists the protocols, and groups the scenarios of each into sections. A protocol is
-//! one protocol with all its settings and scenarios.
+//! The catalogue lists the protocols, and groups the scenarios of each into sections.
 
 pub mod runs;
 pub mod variant;
@@ -55,7 +54,7 @@ pub struct Section {
 }
 
 impl AnyProtocol {
-    /// The protocol of a protocol.
+    /// The protocol with this definition.
     #[must_use]
     pub fn of(definition: &'static AnyDefinition) -> Self {
         let sections = definition.sections.iter().map(|section| {

@@ -1,5 +1,5 @@
 //! Presents the single-replica check, which tests one replica against simulated peers, as ordinary
-//! scenarios, with names such as `single-leader:case/votes-among-5`.
+//! scenarios, with names such as `single-leader:alone/votes-among-5`.
 
 use holdfast_cluster::definition::AnyDefinition;
 use holdfast_cluster::erased::Erased;
@@ -12,7 +12,7 @@ use crate::scenario::AnyScenario;
 pub const SECTION: &str = "Replicas alone";
 
 /// The suffix of a protocol's name that selects its single-replica check. One scenario is named
-/// `PROTOCOL:case/NAME`.
+/// `PROTOCOL:alone/NAME`.
 pub const SINGLE_REPLICA: &str = ":alone";
 
 /// A selection of a protocol's single-replica scenarios.

@@ -58,7 +58,7 @@ impl Saved {
         }
     }
 
-    /// The scenario of `scenario` as it is, with the claims of a correct protocol.
+    /// `scenario` as it is, with the claims of a correct protocol.
     pub(super) fn whole(&self, scenario: &Attempt, is_told: impl Fn(&Statement) -> bool) -> String {
         let told = scenario.statements().filter(|statement| is_told(statement));
         let judged = told.map(|statement| {

@@ -105,7 +105,7 @@ impl<'a> Chosen<'a> {
 /// The configuration of a protocol that behaves like a product with these settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Translation {
-    /// The protocol of the protocol.
+    /// The name of the protocol.
     pub protocol: &'static str,
     /// Each setting of the product with the settings of the protocol that follow from it.
     pub lines: Vec<(String, Vec<(&'static str, String)>)>,
@@ -114,7 +114,7 @@ pub struct Translation {
 }
 
 impl Translation {
-    /// The protocol of `protocol` with its default settings.
+    /// The translation to `protocol` with its default settings.
     pub(crate) const fn to(protocol: &'static str) -> Self {
         Self { protocol, lines: Vec::new(), notes: Vec::new() }
     }

@@ -127,7 +127,7 @@ impl Parts {
             || cluster
                 .properties
                 .iter()
-                .any(|it| it.needs_fault_free_period() && !it.is_shared_invariant());
+                .any(|it| it.needs_calm_period() && !it.is_shared_invariant());
         parts
     }
 

@@ -103,7 +103,7 @@ impl Walks {
     /// The `open` properties that are checked in every state, as bits.
     pub(crate) fn on_the_way(&self, open: &[usize]) -> Properties {
         let checked =
-            open.iter().filter(|index| !self.cluster.properties[**index].needs_fault_free_period());
+            open.iter().filter(|index| !self.cluster.properties[**index].needs_calm_period());
         checked.fold(0, |bits, index| bits | 1 << index)
     }
 
@@ -129,7 +129,7 @@ impl Walks {
         // quiescence of a step. So the whole state has to confirm such a violation.
         let is_real = |index: usize| {
             let property = &cluster.properties[index];
-            let needs_messages = property.needs_fault_free_period()
+            let needs_messages = property.needs_calm_period()
                 || matches!(property.judge, Judge::Transition(_))
                     && parts.steps_read_quiescence.load(Ordering::Relaxed);
             let end = || path_of(&parts.judged, actions())?.pop();
@@ -140,7 +140,7 @@ impl Walks {
             return;
         }
         open.retain(|&index| {
-            let is_violated = match cluster.properties[index].needs_fault_free_period() {
+            let is_violated = match cluster.properties[index].needs_calm_period() {
                 true => !cluster.judge_end(index, &parts.join_without_messages(&last)),
                 false => violated >> index & 1 == 1,
             } && is_real(index);

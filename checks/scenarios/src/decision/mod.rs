@@ -334,7 +334,7 @@ impl Decision {
         })
     }
 
-    /// The scenarios that show how to violate one of the properties, in scenarios that were
+    /// The known counterexamples to one of the properties, whose scenarios were
     /// explored to their end.
     #[must_use]
     pub fn ways(&self) -> BTreeSet<&'static str> {

@@ -99,13 +99,13 @@ impl Tried<'_> {
         let mut acted: Set =
             given.map(|(at, _)| at).chain(without_twin.map(|(at, _)| *at)).collect();
         // Some runs have their faults early, and some late.
-        let fault_free = 1 + 3 * random.below(3);
+        let rarity = 1 + 3 * random.below(3);
         let twins =
             self.twins.iter().filter_map(|(at, twin)| Some((*at, twin.as_ref()?, state.clone())));
         let mut twins: Vec<_> = twins.collect();
         let mut awaited = Vec::from_iter(self.features.events(self.set.difference(acted)));
         for _ in 0..LONGEST {
-            let Some((action, next)) = self.step(&state, fault_free, &mut random) else { break };
+            let Some((action, next)) = self.step(&state, rarity, &mut random) else { break };
             let events = awaited
                 .extract_if(.., |(_, it)| self.shows(it.event, it.sign, &state, &action, &next));
             let events: Set = events.map(|(at, _)| at).collect();
@@ -117,12 +117,12 @@ impl Tried<'_> {
         (acted, state)
     }
 
-    /// A random action that changes the state. A fault is `fault_free` times less likely than
+    /// A random action that changes the state. A fault is `rarity` times less likely than
     /// another one.
     fn step(
         &self,
         state: &State<Erased>,
-        fault_free: usize,
+        rarity: usize,
         random: &mut Random,
     ) -> Option<(Action<Erased>, State<Erased>)> {
         let mut actions = self.cluster.possible(state);
@@ -132,7 +132,7 @@ impl Tried<'_> {
             .retain(|it| !matches!(it, Action::Lose(lost) if state.lost_by(lost) == LostBy::Crash));
         while !actions.is_empty() {
             let at = random.below(actions.len());
-            if actions[at].is_fault(&self.cluster.0) && random.below(fault_free) > 0 {
+            if actions[at].is_fault(&self.cluster.0) && random.below(rarity) > 0 {
                 continue;
             }
             let action = actions.swap_remove(at);

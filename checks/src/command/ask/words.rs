@@ -55,7 +55,7 @@ pub(super) fn cause(violation: &Violation) -> Option<&str> {
 }
 
 impl Words {
-    /// The words for a configuration of the protocols called `protocol`.
+    /// The words for a configuration of the protocol called `protocol`.
     pub(super) fn of_protocol(protocol: &str) -> Self {
         let has_leader = protocol == "single-leader";
         let follower = if has_leader { "follower" } else { "replica" };

@@ -83,9 +83,9 @@ impl Generator {
                 Ok(Self::Counterexample(form, entry.name, entry.property(property)?))
             }
             (MEASURED, []) => measured(root).map(Self::Known),
-            (ATLAS, [definition]) => atlas(root, protocols, definition)?
+            (ATLAS, [protocol]) => atlas(root, protocols, protocol)?
                 .map(Self::Known)
-                .ok_or_else(|| Failure::Usage(format!("{definition} has no atlas"))),
+                .ok_or_else(|| Failure::Usage(format!("{protocol} has no atlas"))),
             ("staleness", []) => Ok(Self::Known(match Staleness::read(root)? {
                 Some(counts) => staleness::markdown(&counts),
                 None => "Nothing was counted.\n".to_owned(),

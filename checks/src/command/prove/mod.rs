@@ -66,7 +66,7 @@ fn theorems(protocols: &[AnyProtocol]) -> Vec<&'static Theorem> {
     protocols.iter().flat_map(|protocol| protocol.theorems.iter().copied()).collect()
 }
 
-/// The protocol of the protocol that a theorem is about.
+/// The protocol that a theorem is about.
 fn protocol_of<'a>(protocols: &'a [AnyProtocol], theorem: &Theorem) -> Option<&'a AnyProtocol> {
     protocols.iter().find(|protocol| protocol.theorems.iter().any(|of| of.name == theorem.name))
 }

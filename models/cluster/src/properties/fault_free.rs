@@ -101,7 +101,7 @@ pub const FINAL_READS_ARE_ALLOWED: &str = "final-reads-are-allowed";
 impl<P: Protocol> Property<P> {
     /// Whether it is checked in a fault-free period.
     #[must_use]
-    pub fn needs_fault_free_period(&self) -> bool {
+    pub fn needs_calm_period(&self) -> bool {
         matches!(self.role, Role::FaultFreePeriod | Role::SharedInvariant)
     }
 
@@ -200,7 +200,7 @@ impl<P: Protocol> Cluster<P> {
     /// period begins by losing the messages in flight, so it can follow any state.
     #[must_use]
     pub fn judge_end(&self, index: usize, state: &State<P>) -> bool {
-        if !self.properties[index].needs_fault_free_period() {
+        if !self.properties[index].needs_calm_period() {
             return self.judge(index, state);
         }
         self.judge_view(
@@ -219,7 +219,7 @@ impl<P: Protocol> Cluster<P> {
             let places = view.ids().map(|id| view.place(id).clone()).collect();
             FaultFreeRun::new(view, rules, places).restarted(view, ReplicaSet::EMPTY)
         };
-        // A replica whose clock was set back keeps its guarantees for that much longer.
+        // A replica whose clock was set back honours a lease for that much longer.
         let patient = || {
             let mut fault_free = fault_free();
             if let back @ ..0 = view.environment().jump_ticks {
@@ -300,7 +300,7 @@ fn recovery<P: Protocol>(fault_free: &mut FaultFreeRun<'_, P>) -> Result<(), Str
     )))
 }
 
-/// Whether a fault of the search has taken a replica away, or put one recovering.
+/// Whether a fault of the search has taken a replica away, or made one recover.
 fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
     let is_loss = |stage: &&Stage| matches!(stage, Stage::Crash(_, Crash::Permanent));
     let lost_before = preparation(view.clients()).iter().filter(is_loss).count();

@@ -11,7 +11,7 @@ use holdfast_contract::vocabulary::{
 };
 use holdfast_reference::consistency::{History, Record};
 
-/// A protocol whose replicas each hold all of their durable state, and may be recovering about it.
+/// A protocol whose replicas each hold all of their durable state, and may be recovering.
 pub trait Remembering: Protocol {
     /// The durable state of a running replica.
     fn durable(replica: &Self::Replica) -> &Self::Durable;

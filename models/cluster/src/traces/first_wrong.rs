@@ -34,7 +34,7 @@ impl Cluster<Erased> {
         let all = self.with_all_guarantees();
         let checks = all.properties.iter().filter(|it| {
             matches!(it.judge, Judge::Invariant(_) | Judge::Transition(_))
-                && !it.needs_fault_free_period()
+                && !it.needs_calm_period()
         });
         checks.filter_map(|it| all.judging(*it).first_violation(path)).min_by_key(|it| it.number)
     }

@@ -75,7 +75,7 @@ fn repertoire() -> Repertoire {
         ("timeout", &["two-writers"]),
         ("lock-life", &["two-writers", "tick"]),
     ];
-    // Each copy of a refused request is a new transaction, and each copy of a question recovering
+    // Each copy of a refused request is a new transaction, and each copy of a recovery request
     // takes a grant.
     repertoire.endless = vec![
         &["duplicates", "diverged"],

@@ -51,9 +51,9 @@ impl SingleLeader {
             truncation: "truncation <HOW>",
             /// Which state a replica saves to disk, and when it syncs that state.
             persistence: "persistence <WHAT>",
-            /// When a restarted replica assumes that its disk has lost data. It then recovers
-            /// ("recovering"): it neither votes nor acknowledges until the others have committed a
-            /// new entry without it.
+            /// When a restarted replica assumes that its disk has lost data. It then recovers: it
+            /// neither votes nor acknowledges until the others have committed a new entry without
+            /// it.
             rejoin: "rejoin <HOW>",
             /// Whether members change one at a time, or any number at once by joint consensus.
             changing: "changing <HOW>",

@@ -5,7 +5,7 @@
 //! state of each replica. The owner stores the state, evaluates the properties in it, and sends its
 //! successors to their owners. The parts themselves are never sent. Each peer numbers the parts in
 //! its own way, and explains a number to another peer once, before it first uses that number: see
-//! [`entries`](crate::step::entries).
+//! [`entries`](crate::step::dictionary).
 //!
 //! All peers explore the same breadth-first level at the same time, and [`dataflow`] detects when
 //! the level is complete. So each state is found on the same level as in a single process. A state

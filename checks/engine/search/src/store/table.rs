@@ -92,7 +92,7 @@ impl Table {
         }
     }
 
-    /// Changes the number of the row in the slot `slot`.
+    /// Changes the number of the row in `slot`.
     pub(crate) fn renumber(&mut self, slot: usize, number: u32) {
         let tag = self.slot(slot) & self.tag_mask();
         self.set(slot, (number + 1) << self.tag_bits | tag);

@@ -42,7 +42,7 @@ pub(super) fn extended(scenario: &Cluster, claimed: &[usize], seed: u64) -> (Clu
         kept.retain(|it| is_guarantee(&scenario.properties[*it]));
         clients = repeated(clients);
     }
-    kept.retain(|it| !scenario.properties[*it].needs_fault_free_period());
+    kept.retain(|it| !scenario.properties[*it].needs_calm_period());
     let properties = kept.iter().map(|it| scenario.properties[*it]).collect();
     (
         Cluster {

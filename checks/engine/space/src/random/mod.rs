@@ -129,8 +129,7 @@ impl Failure {
     fn of(cluster: &Cluster, index: usize, steps: usize) -> Self {
         let (property, concern) =
             (&cluster.properties[index], Some(cluster.concern(index, || None)));
-        let rank =
-            (concern, property.name != ANSWERS_ARE_ALLOWED, property.needs_fault_free_period());
+        let rank = (concern, property.name != ANSWERS_ARE_ALLOWED, property.needs_calm_period());
         Self { rank, property: Some(property.name), steps, index: Some(index) }
     }
 }
@@ -232,7 +231,7 @@ impl Checks<'_> {
         if (actions.len() + 1).is_multiple_of(INVARIANT_INTERVAL) {
             // A wrong answer stays in the history until the end.
             self.check(state, actions, &|it| {
-                !it.needs_fault_free_period() && it.name != ANSWERS_ARE_ALLOWED
+                !it.needs_calm_period() && it.name != ANSWERS_ARE_ALLOWED
             });
         }
         let Some(Action::Deliver(last)) = actions.last() else { return };
