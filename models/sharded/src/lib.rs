@@ -10,8 +10,8 @@
 //! acknowledged before the read began. If the read finds such a write, it moves its timestamp
 //! forward to include the write (Taft et al. 2020, CockroachDB).
 //!
-//! The guide is `spec-docs/specification/sharded.md`. This protocol is only model-checked: nodes do not
-//! run it. The files in the following tour are in `machine/`.
+//! The guide is `spec-docs/specification/sharded.md`. This protocol is only model-checked: nodes do
+//! not run it. The files in the following tour are in `machine/`.
 //!
 //! # A write
 //!

@@ -4,8 +4,8 @@
 //! What an acknowledgement guarantees to a client depends on three things: which followers the
 //! leader waits for, what those followers have done with the entry by then, and how the next leader
 //! is elected. Each of these is a setting, so one state machine covers asynchronous,
-//! semi-synchronous, synchronous and majority replication. `spec-docs/specification/single-leader.md`
-//! is the guide to choosing among them.
+//! semi-synchronous, synchronous and majority replication.
+//! `spec-docs/specification/single-leader.md` is the guide to choosing among them.
 //!
 //! This tour follows the default settings of nodes, with which the protocol is Raft with pre-vote.
 //! A majority commits entries and elects the leader, and the leader syncs its own disk in parallel

@@ -334,8 +334,8 @@ impl Decision {
         })
     }
 
-    /// The known counterexamples to one of the properties, whose scenarios were
-    /// explored to their end.
+    /// The known counterexamples to one of the properties, whose scenarios were explored to their
+    /// end.
     #[must_use]
     pub fn ways(&self) -> BTreeSet<&'static str> {
         let over = self.found().filter(|(_, judgement)| judgement.truncated().is_none());

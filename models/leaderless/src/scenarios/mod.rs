@@ -1,5 +1,6 @@
-//! The scenarios that the model checker `check` runs and `spec-docs/specification/leaderless.md` cites.
-//! Each has a configuration, the faults that may occur, and the expected verdict for each property.
+//! The scenarios that the model checker `check` runs and `spec-docs/specification/leaderless.md`
+//! cites. Each has a configuration, the faults that may occur, and the expected verdict for each
+//! property.
 //!
 //! A scenario starts from a named configuration, and changes only what its question is about. It
 //! uses the fewest replicas, clients and faults that show the answer. Each message arrives at most

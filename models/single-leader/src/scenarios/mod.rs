@@ -1,6 +1,6 @@
 //! The scenarios that the model checker `check` runs and that
-//! `spec-docs/specification/single-leader.md` cites. Each scenario has a configuration, the faults that
-//! may happen, and the expected result for each of its properties.
+//! `spec-docs/specification/single-leader.md` cites. Each scenario has a configuration, the faults
+//! that may happen, and the expected result for each of its properties.
 //!
 //! A scenario asks one question. It differs from a named configuration only in the settings that
 //! the question is about, and uses the smallest bounds that show the answer.

@@ -2,8 +2,9 @@
 //!
 //! A checkpoint is a folder. Its data files contain all states, each encoded as a row of ids, and
 //! the bits that encode their parents. They also contain example states (dictionary entries), from
-//! which another process learns to translate the ids into its own (see [`crate::step::dictionary`]). A
-//! *head* file contains the remaining results, and the valid length of each data file.
+//! which another process learns to translate the ids into its own (see
+//! [`crate::step::dictionary`]). A *head* file contains the remaining results, and the valid length
+//! of each data file.
 //!
 //! A checkpoint's data files are append-only. The head file is replaced atomically after they have
 //! been synced, so the folder always contains a complete checkpoint. A resumed search writes new

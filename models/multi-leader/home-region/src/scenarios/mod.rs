@@ -1,6 +1,6 @@
-//! The model-checking scenarios that `check` runs, and that `spec-docs/specification/home-region.md`
-//! cites. Each scenario has a configuration, a set of faults, and the expected verdict for each of
-//! its properties.
+//! The model-checking scenarios that `check` runs, and that
+//! `spec-docs/specification/home-region.md` cites. Each scenario has a configuration, a set of
+//! faults, and the expected verdict for each of its properties.
 //!
 //! A scenario answers one question. It changes only the settings of a base configuration that the
 //! question is about, and uses the smallest cluster and workload that show the answer.
