@@ -4,7 +4,7 @@
 //! | Module | Scenarios |
 //! |---|---|
 //! | [`catalog`] | the handwritten ones, and any scenario by its name |
-//! | [`alone`] | those of the single-replica check |
+//! | [`single_replica`] | those of the single-replica check |
 //! | [`generated`] | those that combine settings and faults, and those of random runs |
 //! | [`workloads`] | those in which clients choose their requests |
 //! | [`ask`] | those that answer a question about a [`configuration`] |

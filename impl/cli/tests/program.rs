@@ -204,7 +204,7 @@ fn every_command_and_flag_in_help_and_manual_exists() {
     let help = said(&["check", "--help"]);
     for name in ["atlas", "bench", "document"] {
         assert_eq!(
-            help.contains(&format!("check {name}")),
+            help.contains(&format!("\n  {name} ")),
             holdfast(&[name, "--help"]).status.success(),
             "{name}"
         );
