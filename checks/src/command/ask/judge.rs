@@ -174,7 +174,7 @@ pub fn judge(
     };
     let outcome = |(name, is_violated)| {
         let is_part = |scenario: &Attempt| {
-            // Requests that a scenario lacks may be those that mend the end: reads repair replicas.
+            // The final state depends on every request: even a read can repair a replica.
             let ends_alike = !is_about_the_end(entry, name) || scenario.clients == entry.clients;
             ends_alike && is_within(scenario.workload(), entry.workload())
         };
