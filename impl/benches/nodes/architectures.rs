@@ -87,28 +87,20 @@ impl Architectures {
     }
 
     fn told(&self, turns: &[Vec<[Written; 2]>]) -> String {
-        let heads = ["", "writes/s", "p50 ms", "p99 ms", "% failed", "reads/s", "p50 ms", "p99 ms"];
-        let mut table = Table::new(heads);
+        let mut table = Table::new(["", "writes/s", "% failed", "reads/s"]);
         for (configuration, turns) in configurations().iter().zip(turns) {
-            let told = |which: usize, digits, of: &dyn Fn(&Written) -> f64| {
-                spread(turns.iter().map(|turn| of(&turn[which])), digits)
-            };
-            let [writes, reads] = [0, 1].map(|which| {
-                [
-                    told(which, 0, &Written::per_second),
-                    told(which, 2, &|written| written.milliseconds_at(50.0)),
-                    told(which, 1, &|written| written.milliseconds_at(99.0)),
-                ]
-            });
-            let [[w, w50, w99], [r, r50, r99]] = [writes, reads];
-            let failed = told(0, 1, &Written::percent_failed);
-            table.row([configuration.title.to_owned(), w, w50, w99, failed, r, r50, r99]);
+            table.row([
+                configuration.title.to_owned(),
+                spread(turns.iter().map(|[writes, _]| writes.per_second()), 0),
+                spread(turns.iter().map(|[writes, _]| writes.percent_failed()), 1),
+                spread(turns.iter().map(|[_, reads]| reads.per_second()), 0),
+            ]);
         }
         format!(
             "{CLIENTS} clients, a third at each of three nodes, each with one request under way; \
              values of {VALUE} bytes, {KEYS} keys; {} rounds of {} s for each in turn; the median \
-             (least to greatest). A write has failed if it was refused or indeterminate, because of concurrent writes. \
-             All on one machine, with the load: {}.\n\n{table}",
+             (least to greatest). A write has failed if it was refused or indeterminate, because \
+             of concurrent writes. All on one machine, with the load: {}.\n\n{table}",
             self.rounds,
             self.seconds,
             machine(),

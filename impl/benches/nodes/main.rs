@@ -1,11 +1,10 @@
 //! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or
-//! `architectures`, `alone`, `locks`, `memory`, `restart`, `round-trips`, `sites`, `sizes`,
-//! `staleness`.
+//! `architectures`, `locks`, `memory`, `restart`, `round-trips`, `sites`, `sizes`, `staleness`.
 //!
 //! `--write` puts the table into the manual, and the counts of stale reads into
-//! `checks/recorded/staleness.json`.
+//! `checks/recorded/staleness.json`. The manual has no tables of `round-trips` and `sizes`, which
+//! serve to find a slow command.
 
-mod alone;
 mod architectures;
 mod compare;
 mod grpc;
@@ -49,8 +48,6 @@ enum Measure {
     Compare(compare::Compare),
     /// Measures throughput of each architecture, with clients at all nodes.
     Architectures(architectures::Architectures),
-    /// Measures how long only one node has an acknowledged write.
-    Alone(alone::Alone),
     /// Compares how many locks a second clients can take and release, with etcd.
     Locks(locks::Locks),
     /// Measures resident memory during a long load.
@@ -79,7 +76,6 @@ fn main() -> ExitCode {
     let done = match &measure {
         Measure::Compare(compare) => told("compare", compare.run(&folder)),
         Measure::Architectures(all) => told("architectures", all.run(&folder)),
-        Measure::Alone(alone) => told("alone", alone.run(&folder)),
         Measure::Locks(locks) => told("locks", locks.run(&folder)),
         Measure::Memory(memory) => told("memory", memory.run(&folder)),
         Measure::Restart(restart) => told("restart", restart.run(&folder)),

@@ -30,7 +30,7 @@ impl fmt::Display for Table {
     }
 }
 
-/// A description of this machine.
+/// A description of this machine and of the build.
 pub(crate) fn machine() -> String {
     let processor = std::fs::read_to_string("/proc/cpuinfo").ok();
     let processor = processor.as_deref().and_then(|text| {
@@ -39,7 +39,7 @@ pub(crate) fn machine() -> String {
     });
     let processor = processor.unwrap_or_else(|| std::env::consts::ARCH.to_owned());
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
-    format!("{processor}, {cores} cores")
+    format!("{processor}, {cores} cores, version {}", env!("CARGO_PKG_VERSION"))
 }
 
 /// Replaces the text between the markers of `section` in the manual.
@@ -53,7 +53,7 @@ pub(crate) fn write(section: &str, text: &str) -> Result<(), String> {
         Some((before, after))
     });
     let Some((before, after)) = parts else {
-        return Err(format!("{}: there is no section {section}", file.display()));
+        return Err(format!("{}: there is no section {section}: run it without --write", file.display()));
     };
     let lines = text.trim_end().lines().map(|line| match line.starts_with('|') {
         true => line.to_owned(),
