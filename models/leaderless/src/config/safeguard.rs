@@ -33,4 +33,8 @@ holdfast_contract::safeguards! {
     /// A replica whose disk may have lost synced data copies the data of the other replicas before
     /// it answers queries.
     LostRegistersRecovered,
+    /// After a loss of data, a replica's dots continue from the recovery's nonce, above those that
+    /// it has forgotten. A node takes the nonce from its clock, so a clock that was set back has
+    /// the same effect as switching this off.
+    LostDotsSkipped,
 }

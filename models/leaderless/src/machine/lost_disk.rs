@@ -35,7 +35,8 @@ impl Leaderless {
         // The restart counter (`incarnation`) on the disk may be outdated. Raise it above all its
         // earlier values, so that answers to messages from before the data loss are ignored.
         let incarnation = durable.incarnation.saturating_add(1).max(nonce);
-        let dot_base = if self.keeps_siblings() { dot_base(nonce) } else { 0 };
+        let skips_dots = self.keeps_siblings() && self.has(Safeguard::LostDotsSkipped);
+        let dot_base = if skips_dots { dot_base(nonce) } else { 0 };
         must_recover.then(|| Durable {
             recovering: Some(nonce),
             incarnation,

@@ -119,6 +119,13 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Limits";
         reached A_DOUBT_ENDS, EVERY_CLIENT_IS_DONE;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
+    "dot-of-a-forgotten-write-is-reused"
+        "Does that sibling survive if the coordinator continues with the dots of its backup?"
+        without(Safeguard::LostDotsSkipped, Leaderless { versions: Versions::Siblings, ..STRICT }),
+        ONCE, FORGOTTEN_IN_FLIGHT;
+        reached A_DOUBT_ENDS, EVERY_CLIENT_IS_DONE;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 32;
+
     "older-copy-goes-unnoticed"
         "Does a write survive if a replica of its read quorum has lost data without noticing?"
         STRICT, IN_ORDER.unnoticed(), FORGOTTEN_BY_ONE_OF_TWO;

@@ -17,6 +17,11 @@ const IN_ORDER: Environment = ONCE.in_order();
 
 const RESTORED: Environment = IN_ORDER.with_older_copies(1);
 
+/// With a clock that was set back, only the peers can tell a restored replica which dots it used.
+const fn set_back(settings: Leaderless) -> Leaderless {
+    without(Safeguard::LostDotsSkipped, settings)
+}
+
 /// Replica 2 coordinates a write of `x`, which it does not store, and returns to a backup.
 const FORGOTTEN_DOTS: &[Client] = &[client(&[
     prepare![
@@ -92,15 +97,16 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
         violated LINEARIZABLE 31;
 
     "dots-are-recovered"
-        "Does a sibling survive if its coordinator, which does not store the key, was restored from a backup?"
-        Leaderless { replicas: 3, versions: Versions::Siblings, ..quorums(2, 1, 2) }, IN_ORDER,
-        FORGOTTEN_DOTS;
+        "Does a sibling survive if its coordinator, which does not store the key, was restored from a backup and has its clock set back?"
+        set_back(Leaderless { replicas: 3, versions: Versions::Siblings, ..quorums(2, 1, 2) }),
+        IN_ORDER, FORGOTTEN_DOTS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "dots-in-hints-are-recovered"
-        "Does a sibling survive if only a hint has it when its coordinator is restored from a backup, and writes again?"
-        Leaderless { replicas: 3, copies: 2, read_quorum: 1, ..SLOPPY }, IN_ORDER.with_repeats(2), HINTED_DOTS;
+        "Does a sibling survive if only a hint has it when its coordinator is restored from a backup, has its clock set back, and writes again?"
+        set_back(Leaderless { replicas: 3, copies: 2, read_quorum: 1, ..SLOPPY }),
+        IN_ORDER.with_repeats(2), HINTED_DOTS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, EVERY_REPLICA_SERVES;
 

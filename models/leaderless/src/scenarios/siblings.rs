@@ -98,15 +98,21 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
         holds REGISTERS_ARE_WELL_FORMED, NO_UPDATE_IS_LOST_UNSEEN;
 
     "siblings-through-a-replica-that-restarts" [C33]
-        "Are both of two concurrent writes kept if their coordinator stores no copy and restarts?"
-        ONE_COPY, crashes(1), &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 0)])];
+        "Are concurrent writes kept if their coordinator stores no copy and restarts?"
+        ONE_COPY, crashes(1),
+        &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[write("x", "3", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, NO_UPDATE_IS_LOST_UNSEEN;
 
     "client-knows-more-than-its-coordinator" [C27 C33]
         "Does a client see its latest write if its coordinator has lost its disk?"
         Leaderless { versions: Versions::Siblings, ..quorums(2, 2, 2) }, ONCE.with_amnesias(1),
-        &[client_with_context(&[write("x", "1", 0), write("x", "2", 0), read("x", 1)])];
+        &[client_with_context(&[
+            write("x", "1", 0),
+            write("x", "2", 0),
+            write("x", "3", 0),
+            read("x", 1),
+        ])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, READ_YOUR_WRITES;
 
