@@ -135,6 +135,17 @@ fn generated_sections_are_up_to_date() {
     );
 }
 
+#[test]
+fn the_manual_has_at_most_sixty_thousand_handwritten_words() {
+    let pages = files(&root().join("spec-docs"), "md");
+    let pages = String::from_iter(pages.iter().map(|file| text(file)));
+    let pages = pages.replace("<!-- measured", "<!-- generated");
+    let handwritten =
+        pages.split("<!-- end ").filter_map(|part| part.split("<!-- generated").next());
+    let words = handwritten.flat_map(str::split_whitespace).count();
+    assert!(words <= 60_000, "the manual has {words} handwritten words: leave a point out");
+}
+
 /// `check document` refuses an input without a rule. This finds a section of rules that no page
 /// asks for.
 #[test]
