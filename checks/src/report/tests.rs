@@ -15,6 +15,7 @@ use crate::change::Sources;
 use crate::run::findings::Findings;
 use crate::run::gaps::{Deliverer, Gap};
 use crate::run::plan::{Options, Owner, Plan};
+use crate::run::stages::backlogs::BacklogResult;
 use crate::run::stages::scenarios::Part;
 use crate::run::stages::stateright;
 use crate::run::stages::workloads::WorkloadResult;
@@ -49,8 +50,9 @@ fn fail(stage: Stage, findings: &mut Findings<'_>) -> (&'static str, bool) {
         }
         Stage::Backlogs => {
             let (backlog, what) = (Backlog::ALL[0], "Wrong answer".to_owned());
-            findings.backlogs[0].answers =
-                Err(BacklogFailure { backlog, what, trace: Vec::new(), is_panic: false });
+            let answers = Err(BacklogFailure { backlog, what, trace: Vec::new(), is_panic: false });
+            findings.backlogs =
+                vec![BacklogResult { protocol: "multi-leader-home-region", answers }];
             return (
                 "✗ A guarantee to clients is broken: a backlog run of multi-leader-home-region.",
                 false,
@@ -111,7 +113,7 @@ fn all_formats_agree_whichever_stage_fails() {
     assert_eq!((passed.status(), passed.headline()), (Status::Fine, None));
     let [summary, all] = [Format::Summary, Format::Table].map(|it| printed(&passed, it));
     assert!(summary.contains("Passed in "), "{summary}");
-    for count in ["Backlogs: ", "Small workloads: ", "Generated scenarios: ", "test vectors."] {
+    for count in ["Small workloads: ", "Generated scenarios: ", "test vectors."] {
         assert!(!summary.contains(count) && all.contains(count), "{count}\n{summary}");
     }
     let junit = printed(&passed, Format::Junit);

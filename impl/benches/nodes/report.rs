@@ -53,7 +53,10 @@ pub(crate) fn write(section: &str, text: &str) -> Result<(), String> {
         Some((before, after))
     });
     let Some((before, after)) = parts else {
-        return Err(format!("{}: there is no section {section}: run it without --write", file.display()));
+        return Err(format!(
+            "{}: there is no section {section}: run it without --write",
+            file.display()
+        ));
     };
     let lines = text.trim_end().lines().map(|line| match line.starts_with('|') {
         true => line.to_owned(),

@@ -1,6 +1,7 @@
 //! Lets thousands of requests pile up behind one replica, with the sizes that nodes have.
 
 use crate::progress::counting;
+use holdfast_cluster::Tier;
 use holdfast_scenarios::generated::random::{Backlog, BacklogFailure};
 
 use crate::explore::interrupt;
@@ -40,8 +41,11 @@ impl BacklogResult {
     }
 }
 
+/// The quick tier takes these runs only after an edit, which may add a size that models do not
+/// scale down.
 pub(crate) fn run(plan: &Plan<'_>) -> Vec<BacklogResult> {
     let mut protocols = plan.whole();
+    protocols.retain(|it| plan.options.tiers.include(Tier::Thorough) || plan.is_edited(it.name));
     protocols.retain(|protocol| plan.options.partition.is_none_or(|it| it.has(protocol.name)));
     let runs =
         Vec::from_iter(protocols.iter().flat_map(|protocol| Backlog::ALL.map(|it| (protocol, it))));
@@ -53,4 +57,26 @@ pub(crate) fn run(plan: &Plan<'_>) -> Vec<BacklogResult> {
         Some(BacklogResult { protocol: protocol.name, answers })
     });
     results.into_iter().flatten().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::catalog::protocols;
+    use crate::resources::Tiers;
+    use crate::run::plan::{Options, Owner};
+
+    #[test]
+    #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+    fn unedited_protocols_pass_their_backlogs_in_the_thorough_tier() {
+        let protocols = protocols();
+        let [quick, thorough] = [Tiers::Quick, Tiers::Thorough].map(|tiers| {
+            let options = Options { tiers, ..Options::default() };
+            run(&Plan::new((&protocols, Owner::Holdfast), None, options).expect("it selects all"))
+        });
+        assert!(quick.is_empty(), "{quick:?}");
+        assert_eq!(thorough.len(), 6 * Backlog::ALL.len());
+        let is_served = |it: &BacklogResult| it.answers.as_ref().is_ok_and(|count| *count > 0);
+        assert!(thorough.iter().all(is_served), "{thorough:?}");
+    }
 }
