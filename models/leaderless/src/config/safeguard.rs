@@ -34,7 +34,7 @@ holdfast_contract::safeguards! {
     /// it answers queries.
     LostRegistersRecovered,
     /// After a loss of data, a replica's dots continue from the recovery's nonce, above those that
-    /// it has forgotten. A node takes the nonce from its clock, so a clock that was set back has
-    /// the same effect as switching this off.
+    /// it has forgotten. A node takes the nonce from its clock, so this fails if the clock is set
+    /// back to before an earlier recovery.
     LostDotsSkipped,
 }

@@ -1,4 +1,5 @@
-//! The counterexamples that `config/limits.rs` names, unless another section has them.
+//! The counterexamples that `config/limits.rs` names, unless another section has them, and
+//! variants of them.
 
 use super::*;
 use crate::config::designs::{SLOPPY_QUORUMS, STRICT_QUORUMS};
@@ -120,7 +121,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Limits";
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "dot-of-a-forgotten-write-is-reused"
-        "Does that sibling survive if the coordinator continues with the dots of its backup?"
+        "Does a sibling survive if its coordinator continues with the dots of a backup while an earlier write is in flight?"
         without(Safeguard::LostDotsSkipped, Leaderless { versions: Versions::Siblings, ..STRICT }),
         ONCE, FORGOTTEN_IN_FLIGHT;
         reached A_DOUBT_ENDS, EVERY_CLIENT_IS_DONE;

@@ -131,7 +131,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
 
     "readers-see-old-entries-with-a-new-one" [A55]
         "Can a read show an entry of an earlier epoch before the new leader's own entry is committed?"
-        // With majority acknowledgements, the commit position would already hide the entry.
+        SingleLeader { batch: 1, visibility: Visibility::Committed, ..MAJORITY },
+        suspicions(3).suspected_by(&[0, 1]).at_most_once(), ONE_WRITE;
+        reached ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
+        holds REPLICAS_ARE_WELL_FORMED, READERS_SEE_A_PREFIX;
+
+    "asynchronous-readers-see-old-entries-with-a-new-one" [A55]
+        "If writes are asynchronous and reads show only committed entries, can a read show an entry of an earlier epoch too soon?"
         SingleLeader { batch: 1, ack: AckRule::Asynchronous, visibility: Visibility::Committed, ..MAJORITY },
         suspicions(3).suspected_by(&[0, 1]).at_most_once(), ONE_WRITE;
         reached ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
