@@ -95,7 +95,6 @@ fn a_recovery_goes_on_after_a_migration() {
     assert!(
         migrated::<home_region::Durable>("home-region-recovering/replica-2").recovering.is_some()
     );
-    assert!(
-        migrated::<leaderless::Durable>("leaderless-recovering/replica-2").recovering.is_some()
-    );
+    let leaderless: leaderless::Durable = migrated("leaderless-recovering/replica-2");
+    assert_eq!(leaderless.recovering, Some(leaderless.dot_base));
 }

@@ -33,8 +33,7 @@ holdfast_contract::safeguards! {
     /// A replica whose disk may have lost synced data copies the data of the other replicas before
     /// it answers queries.
     LostRegistersRecovered,
-    /// After a loss of data, a replica's dots continue from the recovery's nonce, above those that
-    /// it has forgotten. A node takes the nonce from its clock, so this fails if the clock is set
-    /// back to before an earlier recovery.
+    /// After a loss of data, a replica takes its dots from a new range, apart from those that it
+    /// has forgotten.
     LostDotsSkipped,
 }

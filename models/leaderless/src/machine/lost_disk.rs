@@ -16,7 +16,7 @@ use super::step::StepContext;
 use crate::{
     Durable, Leaderless, Message, Pending, Piece, Recovery, Register, Safeguard, Stage, Timer,
 };
-use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet, Version};
+use holdfast_contract::vocabulary::{Key, Map, ReplicaId, ReplicaSet, Version};
 
 /// The bytes of values that a batch may have for each key of the setting `batch`.
 const BYTES_PER_KEY: usize = 16 << 10;
@@ -35,21 +35,22 @@ impl Leaderless {
         // The restart counter (`incarnation`) on the disk may be outdated. Raise it above all its
         // earlier values, so that answers to messages from before the data loss are ignored.
         let incarnation = durable.incarnation.saturating_add(1).max(nonce);
-        let skips_dots = self.keeps_siblings() && self.has(Safeguard::LostDotsSkipped);
-        let dot_base = if skips_dots { dot_base(nonce) } else { 0 };
-        must_recover.then(|| Durable {
-            recovering: Some(nonce),
-            incarnation,
-            dot_base,
-            ..durable.clone()
-        })
+        let mut next = Durable { recovering: Some(nonce), incarnation, ..durable.clone() };
+        if self.has(Safeguard::LostDotsSkipped) {
+            // Forgotten dots may follow those in `issued`, which are above the new range if the
+            // clock was set back.
+            next.issued = Map::default();
+            next.dot_base = dot_base(nonce);
+        }
+        must_recover.then_some(next)
     }
 }
 
-/// The counter after which the dots of the incarnation `nonce` begin. The nonces of a node grow by
-/// a thousand in each microsecond, which no counter does. The small ones of models are spread out.
+/// The counter after which the dots of the incarnation `nonce` begin. The nonces of a node differ
+/// by a thousand for each microsecond on its clock, and no counter grows that fast. Models have
+/// small nonces, whose ranges descend as if the clock were set back before each recovery.
 fn dot_base(nonce: u64) -> u64 {
-    nonce.max(1_000 * nonce.min(1_000))
+    if nonce < 100 { 1_000 * (100 - nonce) } else { nonce }
 }
 
 impl StepContext<'_> {
@@ -91,10 +92,7 @@ impl StepContext<'_> {
     ///    `hinted`), because any of them may have been on the sender's disk. An `Answer` from the
     ///    sender still counts, because it was correct when it was sent.
     /// 2. If the sender is a replica of the key of a request in its store phase, resend it `Store`.
-    /// 3. Answer `Disregarded` with the same nonce. But do not answer while a hint here has seen a
-    ///    dot of the sender. The sender copies no hints, so it could issue that dot again if its
-    ///    clock was set back (see `dot_base`). It repeats its message until the hint has been
-    ///    handed over.
+    /// 3. Answer `Disregarded` with the same nonce.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for Pending { stage, .. } in self.replica.pending.values_mut() {
             match stage {
@@ -113,9 +111,7 @@ impl StepContext<'_> {
             reaping.holders = reaping.holders.without(from);
         }
         self.store_again(from);
-        if !self.replica.durable.hints.iter().any(|(_, hint)| hint.seen.latest(from) > 0) {
-            self.send(from, Message::Disregarded(nonce));
-        }
+        self.send(from, Message::Disregarded(nonce));
     }
 
     /// Gives a recovering replica the updates that are being stored. They are on no disk that it
@@ -186,8 +182,7 @@ impl StepContext<'_> {
     ///    have sent a batch.
     /// 2. Let `end` be the smallest `last` of the batches, or the end of the key space if every
     ///    `last` is empty. *Hold* each received register up to and including the key `end`, but
-    ///    skip keys that this replica is not a replica of. With siblings, raise `issued[key]` for
-    ///    those keys to this replica's latest dot in the register. Clear `recovery.pieces`.
+    ///    skip keys that this replica is not a replica of. Clear `recovery.pieces`.
     /// 3. If every `last` is empty, the recovery is complete: clear `recovering`, and persist.
     ///    Otherwise set `recovery.after := end`, and *recover*.
     pub(crate) fn on_recovered(
@@ -217,8 +212,6 @@ impl StepContext<'_> {
         for (key, register) in &registers {
             if self.is_home(key) {
                 self.hold(key, register);
-            } else {
-                self.replica.durable.recall_dots(key, register.seen.latest(self.me));
             }
         }
         if last.is_some() {
@@ -229,14 +222,5 @@ impl StepContext<'_> {
         }
         self.persist();
         self.recover();
-    }
-}
-
-impl Durable {
-    /// Records that this replica has issued the dots of `key` up to `latest`.
-    fn recall_dots(&mut self, key: &Key, latest: u64) {
-        if self.issued.get(key).copied().unwrap_or_default() < latest {
-            self.issued.insert(key.clone(), latest);
-        }
     }
 }

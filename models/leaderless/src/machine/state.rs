@@ -77,8 +77,8 @@ pub struct Durable {
     /// The updates that this replica keeps, as a fallback replica, for replicas that did not answer
     /// (hinted handoff).
     pub hints: Map<Hint, Register>,
-    /// For each key, the counter of the last dot that this replica has issued. Used only with
-    /// siblings.
+    /// For each key, the counter of the last dot that this replica has issued since its last loss
+    /// of data. Used only with siblings.
     pub issued: Map<Key, u64>,
     /// The counter after which this replica's dots continue since its last loss of data. Each
     /// incarnation so has dots of its own, even if no disk has the lost ones.

@@ -9,6 +9,9 @@ use holdfast_contract::vocabulary::{Author, Key, LogPosition, Token, Version};
 /// as in Kulkarni et al. 2014.
 const TICKS: u64 = 1 << 16;
 
+/// More dots than a replica issues for one key between two recoveries.
+const SKIPPED_DOTS: u64 = 1 << 40;
+
 impl StepContext<'_> {
     /// Issues the version for an update of `key` with the request id `author`. `found` is the
     /// result of the query phase, and is empty if that phase was skipped.
@@ -33,9 +36,11 @@ impl StepContext<'_> {
     ///   coordinator raises its own clock to the token of each request.
     /// - `versions siblings`: to choose the counter of a new dot, the coordinator adds 1 to the
     ///   highest counter that it has used for the key. It looks for its earlier counters in
-    ///   `issued[key]`, in its own copy of the key, and in the client's causal context. After a
-    ///   loss of data, the counter also exceeds `dot_base`, which is the recovery's nonce, or
-    ///   1,000 × min(nonce, 1,000) if that is greater. It persists
+    ///   `issued[key]`, in its own copy of the key, and in the client's causal context. A recovery
+    ///   clears `issued`, and sets `dot_base` to its nonce, or to 1,000 × (100 − nonce) if the
+    ///   nonce is below 100. From then on, the counter also exceeds `dot_base`. If the copy or
+    ///   the client's context has a counter above both `dot_base` and `issued[key]`, the
+    ///   coordinator skips the next 2⁴⁰ + (`dot_base` mod 2⁴⁰) counters after it. It persists
     ///   the new counter as `issued[key]`. The update's causal context `seen` is the union of the
     ///   new dot, the client's context, and the context from the query phase (`found.seen`). A read
     ///   returns all siblings, and adds `found.seen` to the client's context only if it succeeds.
@@ -119,8 +124,14 @@ impl StepContext<'_> {
     fn next_dot(&mut self, author: Author, key: &Key) -> u64 {
         let seen = self.held(key).seen.latest(self.me).max(self.known(author, key).latest(self.me));
         let durable = &mut self.replica.durable;
-        let last =
-            durable.issued.get(key).map_or(seen, |issued| seen.max(*issued)).max(durable.dot_base);
+        let own = durable.issued.get(key).copied().unwrap_or_default().max(durable.dot_base);
+        let last = if durable.dot_base > 0 && seen > own {
+            // The clock was set back, so `seen` is from an earlier incarnation, whose next dots may
+            // be in flight. Each incarnation skips a different distance.
+            seen.saturating_add(SKIPPED_DOTS + durable.dot_base % SKIPPED_DOTS)
+        } else {
+            seen.max(own)
+        };
         let next = last.saturating_add(1);
         durable.issued.insert(key.clone(), next);
         self.persist();

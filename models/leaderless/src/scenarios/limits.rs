@@ -41,6 +41,25 @@ const FORGOTTEN_IN_FLIGHT: &[Client] = &[
     client(&[read("x", 1), write("x", "3", 1), Step::Tell(0)]),
 ];
 
+/// The same after an earlier recovery, whose range of dots is above the later one's.
+const FORGOTTEN_IN_A_HIGHER_RANGE: &[Client] = &[
+    client(&[
+        prepare![
+            Stage::Copy(0),
+            Stage::Crash(0, Crash::Forgetful),
+            Stage::Succeed(Ask::Write("x", "0"), 0),
+            Stage::Copy(0),
+            Stage::Delay(0, 1),
+            Stage::Delay(0, 2),
+            Stage::Send(Ask::Write("x", "1"), 0),
+            Stage::Crash(0, Crash::Forgetful),
+        ],
+        Step::HearFrom(1),
+        write("x", "2", 0),
+    ]),
+    client(&[read("x", 1), write("x", "3", 1), Step::Tell(0)]),
+];
+
 /// Replicas 1 and 2 store two writes, and replica 2 loses them.
 const FORGOTTEN_BY_ONE_OF_TWO: &[Client] = &[client(&[
     prepare![
@@ -117,6 +136,12 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Limits";
     "dot-of-a-forgotten-write"
         "Does a sibling survive if its coordinator was restored from a backup while an earlier write was in flight?"
         Leaderless { versions: Versions::Siblings, ..STRICT }, ONCE, FORGOTTEN_IN_FLIGHT;
+        reached A_DOUBT_ENDS, EVERY_CLIENT_IS_DONE;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "dot-after-a-clock-was-set-back"
+        "Does a sibling survive if its coordinator is restored twice, with a write in flight and an earlier time on its clock?"
+        Leaderless { versions: Versions::Siblings, ..STRICT }, ONCE, FORGOTTEN_IN_A_HIGHER_RANGE;
         reached A_DOUBT_ENDS, EVERY_CLIENT_IS_DONE;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 

@@ -17,11 +17,6 @@ const IN_ORDER: Environment = ONCE.in_order();
 
 const RESTORED: Environment = IN_ORDER.with_older_copies(1);
 
-/// Only its peers can then tell a restored replica which dots it has used.
-const fn without_a_new_range(settings: Leaderless) -> Leaderless {
-    without(Safeguard::LostDotsSkipped, settings)
-}
-
 /// Replica 2 coordinates a write of `x`, which it does not store, and returns to a backup.
 const FORGOTTEN_DOTS: &[Client] = &[client(&[
     prepare![
@@ -106,20 +101,6 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
     "dots-in-hints-are-recovered"
         "Does a sibling survive if only a hint has it when its coordinator is restored from a backup, and writes again?"
         Leaderless { replicas: 3, copies: 2, read_quorum: 1, ..SLOPPY }, IN_ORDER.with_repeats(2), HINTED_DOTS;
-        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
-        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, EVERY_REPLICA_SERVES;
-
-    "dots-are-recovered-without-a-new-range"
-        "Does a sibling survive if its restored coordinator, which does not store the key, learns its earlier dots only from its peers?"
-        without_a_new_range(Leaderless { replicas: 3, versions: Versions::Siblings, ..quorums(2, 1, 2) }),
-        IN_ORDER, FORGOTTEN_DOTS;
-        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
-
-    "dots-in-hints-are-recovered-without-a-new-range"
-        "Does a sibling that only a hint has survive if its restored coordinator learns its earlier dots only from its peers?"
-        without_a_new_range(Leaderless { replicas: 3, copies: 2, read_quorum: 1, ..SLOPPY }),
-        IN_ORDER.with_repeats(2), HINTED_DOTS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, EVERY_REPLICA_SERVES;
 

@@ -1,4 +1,5 @@
-//! The former layout of a leaderless replica, which had no `dot_base`.
+//! The former layout of a leaderless replica, which had no `dot_base`. A recovery that is in
+//! progress gets a new range of dots from its nonce.
 
 use holdfast_models::encoding::last_field;
 use holdfast_models::leaderless::{Durable, Hint, Homes, Register};
@@ -59,7 +60,7 @@ impl From<State> for Durable {
             homes,
             unsettled,
             recovering,
-            dot_base: 0,
+            dot_base: recovering.unwrap_or_default(),
         }
     }
 }
@@ -87,7 +88,7 @@ impl From<Change> for RegistersChange {
             homes,
             unsettled,
             recovering,
-            dot_base: 0,
+            dot_base: recovering.unwrap_or_default(),
         }
     }
 }

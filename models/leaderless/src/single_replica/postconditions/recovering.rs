@@ -24,12 +24,8 @@ impl Postconditions<'_> {
             Some((from, Message::Disregard(nonce))) => {
                 let is_disregarded = self.is.reaping.values().all(|it| !it.holders.contains(from));
                 demand(is_disregarded, "disregard the earlier answers of a recovering replica")?;
-                let mut hints = self.was.durable.hints.iter();
-                let hides_dots = hints.any(|(_, it)| it.seen.replicas().any(|of| of == from));
-                demand(
-                    self.step.tells([from], &Message::Disregarded(*nonce)) != hides_dots,
-                    "answer a recovering replica exactly if no hint has one of its dots",
-                )?;
+                let answers = self.step.tells([from], &Message::Disregarded(*nonce));
+                demand(answers, "answer a recovering replica")?;
             }
             Some((from, Message::Recover { nonce, after })) => self.helps(from, *nonce, after)?,
             Some(_) | None => {}
