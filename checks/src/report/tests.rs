@@ -12,10 +12,11 @@ use serde_json::Value;
 use super::{Format, Outcome, Remarks, write_results};
 use crate::catalog::{find, protocols};
 use crate::change::Sources;
+use crate::resources::Tiers;
 use crate::run::findings::Findings;
 use crate::run::gaps::{Deliverer, Gap};
 use crate::run::plan::{Options, Owner, Plan};
-use crate::run::stages::backlogs::BacklogResult;
+use crate::run::stages::backlogs::{self, BacklogResult};
 use crate::run::stages::scenarios::Part;
 use crate::run::stages::stateright;
 use crate::run::stages::workloads::WorkloadResult;
@@ -106,14 +107,16 @@ fn printed(findings: &Findings<'_>, format: Format) -> String {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn all_formats_agree_whichever_stage_fails() {
     let (protocols, sources) = (protocols(), Sources::nearest().expect("tests run in a checkout"));
-    let options = Options { filter: Some("home-region"), ..Options::default() };
-    let plan =
-        Plan::new((&protocols, Owner::Holdfast), Some(&sources), options).expect("a protocol");
-    let passed = run(&plan, &|_, _| ()).expect("the vectors can be read");
+    let options = |tiers| Options { filter: Some("home-region"), tiers, ..Options::default() };
+    let plan = |options| {
+        Plan::new((&protocols, Owner::Holdfast), Some(&sources), options).expect("a protocol")
+    };
+    let mut passed = run(&plan(options(Tiers::Quick)), &|_, _| ()).expect("readable vectors");
+    passed.backlogs = backlogs::run(&plan(options(Tiers::Thorough)));
     assert_eq!((passed.status(), passed.headline()), (Status::Fine, None));
     let [summary, all] = [Format::Summary, Format::Table].map(|it| printed(&passed, it));
     assert!(summary.contains("Passed in "), "{summary}");
-    for count in ["Small workloads: ", "Generated scenarios: ", "test vectors."] {
+    for count in ["Backlogs: ", "Small workloads: ", "Generated scenarios: ", "test vectors."] {
         assert!(!summary.contains(count) && all.contains(count), "{count}\n{summary}");
     }
     let junit = printed(&passed, Format::Junit);

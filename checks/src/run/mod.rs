@@ -45,7 +45,7 @@ pub(crate) enum Stage {
     /// Are the guarantees kept in long runs that no scenario has foreseen?
     RandomRuns,
     /// Are the answers right when thousands of requests pile up, with the nodes' real sizes?
-    /// Only for edited protocols, and in the thorough tier.
+    /// They run for an edited protocol, or for all in the thorough tier.
     Backlogs,
     /// Do the table's designs keep their guarantees, whichever few requests clients send?
     Workloads,
