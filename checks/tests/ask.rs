@@ -37,7 +37,7 @@ fn assert_refused(arguments: &[&str], said: &[&str]) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn one_follower_of_four_meets_every_majority() {
     let asked = one_follower_acknowledges(&["--replicas", "4"]);
     assert_eq!((asked.code, asked.err.as_str()), (0, ""), "{}", asked.out);
@@ -103,7 +103,7 @@ fn a_promise_counts_where_it_was_put_to_the_test() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn what_no_client_could_see_broken_is_not_asked() {
     let asked = check(&["ask", "single-leader", "--replicas", "2"]);
     assert_eq!(asked.code, 0, "{}", asked.out);
@@ -136,7 +136,7 @@ fn replicas_have_to_hold_the_same_once_all_is_quiet() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn what_is_lost_is_made_good_in_the_end_or_it_is_said_that_it_is_not() {
     let in_the_end = ["converges", "every-request-is-answered", "can-always-recover"];
     // The other properties would take minutes.
@@ -274,7 +274,7 @@ fn help_says_what_is_judged_and_what_is_not() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn transactions_that_miss_each_other_are_asked_about_where_there_are_any() {
     for (certificate, said, code) in
         [("writes", "violated in ", 1), ("reads-and-writes", "holds", 0)]

@@ -15,7 +15,7 @@ use holdfast_scenarios::invariants::Invariant;
 use serde_json::Value;
 
 use crate::support::binary::check;
-use crate::support::sample::{few, part, some, turn};
+use crate::support::sample::{part, some, turn};
 
 /// The table of known counterexamples, and the command that writes it.
 const WAYS: &str = include_str!("../scenarios/src/decision/ways.tsv");
@@ -151,7 +151,7 @@ fn verdict(question: &str, property: &str) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn corrected_answers_stay_correct() {
     for (question, property, is_violated) in some(CORRECTED, USUALLY_ASKED) {
         let found = verdict(question, property);
@@ -256,7 +256,7 @@ fn a_cluster_that_rests_without_a_leader_is_no_violation() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_message_that_lets_the_leader_compact_is_not_dropped() {
     let question = "single-leader --replicas 2 --compact-after 1 --compact-keeping 1 --writers 2 \
                     --readers 0 --anywhere --only-small --all --threads 1 --memory 2G";
@@ -324,7 +324,7 @@ fn the_settings_of_a_violation_get_no_yes_under_its_faults() {
     let protocols = protocols();
     let violating = entries(&protocols).filter(|entry| violated(entry).next().is_some());
     let (mut found, mut wrong) = (0, Vec::new());
-    for entry in few(violating, part(USUALLY_VIOLATING)) {
+    for entry in some(violating, part(USUALLY_VIOLATING)) {
         let judged = judge(&protocols, entry, false, Duration::from_secs(2), &RESOURCES);
         for (property, outcome) in judged.expect("it can be asked") {
             found += usize::from(outcome == Outcome::Found);

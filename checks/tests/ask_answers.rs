@@ -65,7 +65,7 @@ fn the_answer_comes_first_then_what_to_change_and_then_the_story() {
 
 /// There is no other replica that could take over.
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_single_replica_loses_writes_by_restarting() {
     let asked = check(&["ask", "kafka", "--replication-factor", "1"]);
     let text = asked.out.replace('\n', " ");
@@ -119,7 +119,7 @@ name = 'shop'\nprotocol = 'single-leader'\nkey = 'shop.key'\n\
 [[replicas]]\nid = 2\npeers = 'c:1'\n";
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn the_file_of_a_node_is_a_question() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("shop.toml");

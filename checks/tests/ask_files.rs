@@ -12,7 +12,7 @@ use proptest::test_runner::{Config, RngSeed, TestRunner};
 use serde_json::Value;
 
 use crate::support::binary::{command, ran};
-use crate::support::sample::{few, part, several, turn};
+use crate::support::sample::{part, some, turn};
 
 const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/configurations");
 
@@ -85,9 +85,9 @@ fn samples() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> 
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_file_loses_writes_or_leads_to_a_command_that_is_refused_until_it_is_filled_in() {
-    for (first, second, words) in several(samples(), USUALLY_ASKED) {
+    for (first, second, words) in some(samples(), USUALLY_ASKED) {
         let answer = ask(Path::new(SAMPLES), &words);
         assert!(answer.word == first && first != "yes", "{words:?}: {}", answer.text);
         let causes = ["Because of ", "No line of the files prevents it"];
@@ -146,10 +146,10 @@ enum Part {
 /// Deleting a line, a file or a flag gives a *yes* only if the answer had named that text, or it
 /// included what was named. Each question has all facts, so a *yes* is near.
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn leaving_something_out_gives_no_yes() {
     let mut yeses = 0;
-    for (_, _, mut words) in few(samples(), USUALLY_ASKED) {
+    for (_, _, mut words) in some(samples(), USUALLY_ASKED) {
         words.extend(missing_facts(&words));
         let before = ask(Path::new(SAMPLES), &words);
         if before.text.contains(" contradicts ") {
@@ -263,7 +263,7 @@ fn with_files(product: &str, files: &[(&str, &[u8])], more: &str) -> Answer {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_yes_needs_every_fact_and_every_setting() {
     let ask =
         |text: &str, more: &str| with_files("etcd-3.6", &[("etcd.yml", text.as_bytes())], more);
@@ -379,7 +379,7 @@ fn a_safe_file_or_connection_does_not_hide_a_weak_one() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn what_was_skipped_prevents_a_yes_until_it_is_accepted_by_name() {
     let compose = b"services:\n  a:\n    image: etcd:3.6\n    env_file: a.env\n    command: etcd --frobnicate";
     let ask =
@@ -441,7 +441,7 @@ fn a_flag_may_replace_a_setting_and_the_answer_begins_with_that() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_report_proves_only_what_it_shows() {
     let pg = "--release 15 'fsync = on' 'synchronous_commit = on'";
     let table = |rows| format!(" application_name | state | sync_state\n---+---+---\n{rows}");

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::ask_files::{Answer, PAIR, SOUND, THREE, ask, filled_in, split};
 use crate::support::binary::{command, ran};
-use crate::support::sample::few;
+use crate::support::sample::some;
 
 // The scheduler is private to the command, and is tested here with a simulated clock.
 #[path = "../databases/src/ask/turns.rs"]
@@ -62,9 +62,9 @@ fn design(product: &Product, chosen: &Chosen<'_>) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn changing_a_setting_that_a_yes_does_not_list_keeps_the_yes() {
-    for product in few(PRODUCTS, USUALLY_ASKED) {
+    for product in some(PRODUCTS, USUALLY_ASKED) {
         let chosen = safest(product);
         let Answer { word, text, .. } =
             with_files(&format!("{} --format json", design(product, &chosen)), &[]);
@@ -97,9 +97,9 @@ fn a_yes_names_the_source_and_the_query_of_each_deciding_setting() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_safe_file_never_covers_for_an_unsafe_one() {
-    for product in few(PRODUCTS, USUALLY_ASKED * 2) {
+    for product in some(PRODUCTS, USUALLY_ASKED * 2) {
         let safe = safest(product);
         let facts = safe.facts();
         let flags = facts.iter().map(|it| format!("--{} {}", it.name, safe.get(it.name)));
@@ -132,7 +132,7 @@ fn a_safe_file_never_covers_for_an_unsafe_one() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn one_input_overrides_another_only_as_the_product_does() {
     let (safe, lacking) =
         (("safe.conf", "synchronous_standby_names = 'a'"), ("b.conf", "port = 1"));
@@ -166,7 +166,7 @@ fn a_lack_of_time_does_not_hide_an_unsafe_file() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn patroni_is_judged_by_its_running_configuration() {
     let question = format!("patroni-4 {SOUND} --members 3 --manual-failover false");
     let file = ("a.yml", "bootstrap: {dcs: {synchronous_mode: true}}");
@@ -260,7 +260,7 @@ fn an_input_in_the_folder_of_another_server_does_not_cover_for_a_file() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn the_overrides_of_one_server_apply_together_in_their_weakest_order() {
     let main = ("a/postgresql.conf", "port = 1");
     let safe = ("a.sql", "ALTER SYSTEM SET synchronous_standby_names = 'a';");
@@ -315,7 +315,7 @@ fn patroni_needs_the_output_of_the_primary_if_no_output_names_a_standby() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn the_output_of_a_nats_server_outranks_its_file() {
     let question = format!("nats-2.11 {SOUND} --members 3 --allow-direct false --storage file");
     for (file, always, word) in
@@ -360,7 +360,7 @@ fn a_yes_lists_no_setting_that_the_release_lacks() {
 
 /// A theorem decides this question, so only the search for deciding settings lacks time.
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_yes_reports_a_lack_of_time_and_has_each_command_on_its_own_line() {
     let out = ran(&mut command(&["ask", "etcd", "--time", "0s"])).out;
     assert!(out.contains("the search for other values ran out of time"), "{out}");
@@ -370,7 +370,7 @@ fn a_yes_reports_a_lack_of_time_and_has_each_command_on_its_own_line() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_known_bug_in_reads_prevents_only_a_yes_about_reads() {
     for (question, expected) in [
         ("etcd-3.6.4 --property read-your-writes", "open"),

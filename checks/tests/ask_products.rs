@@ -11,7 +11,7 @@ use holdfast_scenarios::decision::Decision;
 
 use crate::ask_all_clears::RESOURCES;
 use crate::support::binary::check;
-use crate::support::sample::several;
+use crate::support::sample::some;
 
 /// The number of known answers that a usual run compares.
 const USUALLY_ASKED: usize = 10;
@@ -41,11 +41,11 @@ fn translated<'a>(protocols: &'a [AnyProtocol], known: &Known) -> (&'a AnyProtoc
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn what_is_known_of_a_product_is_decided_so() {
     let protocols = protocols();
     let mut wrong = Vec::new();
-    for known in several(answers::all(), USUALLY_ASKED) {
+    for known in some(answers::all(), USUALLY_ASKED) {
         let (protocol, configuration) = translated(&protocols, &known);
         let mut decision =
             Decision::about(protocol, &configuration, &[known.property]).expect(known.product);

@@ -42,7 +42,7 @@ fn marked(rows: Vec<Row>) -> Vec<(Row, Marks)> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn recorded_leaderless_cells_equal_explored_ones() {
     let atlas = Atlas::read(root()).expect("the record can be read");
     for (cell, grade) in GRADES.iter() {
@@ -52,7 +52,7 @@ fn recorded_leaderless_cells_equal_explored_ones() {
 
 /// The known table of register strengths, for one writer without faults.
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_single_writer_gets_the_known_guarantees_of_quorums() {
     let plain =
         of_two().filter(|(cell, _)| (cell.versions, cell.fault) == ("single-writer", "nothing"));
@@ -73,7 +73,7 @@ fn a_single_writer_gets_the_known_guarantees_of_quorums() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_fast_clock_hides_and_loses_writes_unless_versions_are_queried() {
     for (cell, grade) in of_two().filter(|(cell, _)| cell.w + cell.r > cell.n) {
         match (cell.versions, cell.fault) {
@@ -118,7 +118,7 @@ fn the_record_has_exactly_the_lines_of_all_charts() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn recorded_multi_leader_lines_equal_explored_ones() {
     let atlas = multi_leader::Atlas::read(root()).expect("the record can be read");
     let others = ["registers of three replicas that all write", "locks"];
@@ -167,7 +167,7 @@ fn a_line_with_a_switch_is_explored_with_it() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn replicas_converge_unless_the_last_arrival_wins_and_only_siblings_lose_nothing() {
     for (row, Marks(marks)) in REGISTERS.iter() {
         let holds = |name: &str| marks[name] == Mark::Holds;

@@ -38,7 +38,7 @@ fn all_designs_face_the_same_faults_with_all_their_safeguards() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn the_table_fits_its_terminal_and_is_withheld_after_a_failure() {
     let printed = |outcomes: &[Outcome<'_>], width| {
         let mut out = Vec::new();
@@ -69,7 +69,7 @@ fn the_table_fits_its_terminal_and_is_withheld_after_a_failure() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_run_proves_the_theorems_that_it_cites_and_no_others() {
     let report = |filter| {
         serde_json::from_str::<Value>(&check(&["run", filter, "--format", "json"]).out)
@@ -118,7 +118,7 @@ fn the_latency_of_a_write_is_the_one_that_is_worked_out_by_hand() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_failing_cell_ends_with_the_request_that_fails_and_ask_agrees() {
     let failing =
         Vec::from_iter(cells("design-").into_iter().filter(|it| it["verdict"] == "fails"));
@@ -152,7 +152,7 @@ fn stateright_repeats_any_scenario() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_run_goes_on_when_its_reader_has_left() {
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);

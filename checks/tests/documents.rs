@@ -476,6 +476,7 @@ fn every_page_that_code_names_exists() {
 }
 
 #[test]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn the_listings_of_the_site_can_be_generated() -> std::io::Result<()> {
     let (site, protocols) = (tempfile::tempdir()?, protocols());
     let page = text(&root().join("spec-docs/specification/evidence.md"));

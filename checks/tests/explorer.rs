@@ -55,7 +55,7 @@ fn discovery<'a>(properties: &'a Value, name: &str) -> Option<&'a str> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_counterexample_of_each_protocol_is_shown_on_both_pages() {
     let Some(mut browser) = Browser::start() else { return };
     for protocol in protocols() {
@@ -129,6 +129,7 @@ fn assert_cells_open(browser: &mut Browser, address: &str) {
 }
 
 #[test]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn every_cell_of_the_start_page_opens_its_trace_or_its_evidence() {
     let Some(mut browser) = Browser::start() else { return };
     let served = Served::start(&mut command(&["explore"]));
@@ -136,7 +137,7 @@ fn every_cell_of_the_start_page_opens_its_trace_or_its_evidence() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn every_cell_of_a_report_opens_its_trace_or_its_evidence() {
     let Some(mut browser) = Browser::start() else { return };
     let folder = tempfile::tempdir().expect("a temporary folder");
@@ -242,7 +243,7 @@ const ACTIONS: [&str; 6] = [
 ];
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn after_any_action_a_new_tab_at_the_same_address_shows_the_same() {
     let Some([mut used, mut new]) = Browser::start().zip(Browser::start()).map(<[_; 2]>::from)
     else {
@@ -329,7 +330,7 @@ fn figure_8_goes_on_to_the_overwritten_entry() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_changed_row_holds_only_what_its_settings_promise() {
     let served = Served::start(&mut command(&["explore", "--time", "10m"]));
     for (row, property, words) in [

@@ -119,7 +119,7 @@ fn reported(words: &[&str]) -> Value {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn partitions_are_disjoint_and_together_explore_everything() {
     let whole = reported(&["locking"]);
     let parts = ["1/3", "2/3", "hash:3/3"].map(|part| reported(&["locking", "--partition", part]));
@@ -151,6 +151,7 @@ fn a_partition_says_that_it_is_one_even_if_it_is_empty() {
 }
 
 #[test]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_loss_of_coverage_fails_the_run_until_it_is_accepted() {
     let checkout = tempfile::tempdir().expect("a temporary folder");
     let record = checkout.path().join("checks/recorded/states.tsv");

@@ -15,6 +15,7 @@ use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, ReplicaS
 use holdfast_single_leader::SingleLeader;
 
 use crate::support::binary::check;
+use crate::support::sample::some;
 use crate::support::supervised::{cluster_of, erased, nearest, searched};
 use crate::workloads::reachable;
 
@@ -261,12 +262,17 @@ fn assert_cache_changes_nothing<P: Replicated + Deployed>(design: &str) {
 
 #[test]
 fn caching_calm_periods_changes_no_verdict() {
-    assert_cache_changes_nothing::<SingleLeader>("majority");
-    assert_cache_changes_nothing::<SingleLeader>("asynchronous");
-    assert_cache_changes_nothing::<holdfast_locking::Locking>("locking");
-    assert_cache_changes_nothing::<holdfast_home_region::HomeRegion>("home-regions");
-    assert_cache_changes_nothing::<holdfast_convergent::Convergent>("merging");
-    assert_cache_changes_nothing::<holdfast_leaderless::Leaderless>("strict-quorums");
+    let designs: [(fn(&str), _); 6] = [
+        (assert_cache_changes_nothing::<SingleLeader>, "majority"),
+        (assert_cache_changes_nothing::<SingleLeader>, "asynchronous"),
+        (assert_cache_changes_nothing::<holdfast_locking::Locking>, "locking"),
+        (assert_cache_changes_nothing::<holdfast_home_region::HomeRegion>, "home-regions"),
+        (assert_cache_changes_nothing::<holdfast_convergent::Convergent>, "merging"),
+        (assert_cache_changes_nothing::<holdfast_leaderless::Leaderless>, "strict-quorums"),
+    ];
+    for (assert_unchanged, design) in some(designs, 2) {
+        assert_unchanged(design);
+    }
 }
 
 /// Replica 0 could serve alone, but it hears the leader of the others, who cannot hear it.

@@ -12,7 +12,7 @@ use holdfast_models::single_leader::proof::{Entry, REPLICATED_LOG};
 use holdfast_prove::prelude::*;
 
 use crate::support::binary::{check, ran};
-use crate::support::sample::{few, takes_the_slowest};
+use crate::support::sample::{is_whole, some};
 
 state! {
     /// One relation of the theorem about replicated logs.
@@ -74,7 +74,7 @@ fn every_theorem_is_proved_and_needs_each_of_its_safeguards() {
         let proof = theorem.prove(None, 2);
         let open: Vec<_> = proof.open().map(|of| (of.action, of.statement)).collect();
         assert!(open.is_empty(), "{}: {open:?}", theorem.name);
-        for safeguard in few(theorem.safeguards(), 1) {
+        for safeguard in some(theorem.safeguards(), 1) {
             assert!(theorem.needs(safeguard), "{} does not need {safeguard}", theorem.name);
         }
     }
@@ -99,7 +99,7 @@ fn a_contradictory_axiom_or_an_impossible_step_proves_nothing() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn z3_confirms_the_obligations_and_refutes_a_wrong_one() {
     if Command::new("z3").arg("--version").output().is_err() {
         let _ = writeln!(std::io::stderr(), "no z3 on PATH: the proofs are NOT confirmed");
@@ -113,7 +113,7 @@ fn z3_confirms_the_obligations_and_refutes_a_wrong_one() {
     let protocols = protocols();
     let slowest = ["in-sync-set", "joint-consensus", "raft", "raft-recovery"];
     let theorems = protocols.iter().flat_map(|protocol| protocol.theorems);
-    for theorem in theorems.filter(|it| takes_the_slowest() || !slowest.contains(&it.name)) {
+    for theorem in theorems.filter(|it| is_whole() || !slowest.contains(&it.name)) {
         assert_eq!(
             answers(theorem.name),
             "unsat\n".repeat(theorem.prove(None, 1).obligations.len()),

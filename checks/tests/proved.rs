@@ -9,7 +9,7 @@ use holdfast_check::explore::{SearchOptions, Sought, Supervisor};
 use holdfast_scenarios::decision::Decision;
 
 use crate::support::binary::check;
-use crate::support::sample::few;
+use crate::support::sample::some;
 
 /// Configurations that some theorem covers.
 const COVERED: [&str; 10] = [
@@ -78,7 +78,7 @@ fn no_search_contradicts_what_is_proved_under_any_fault() {
     let all = COVERED.iter().flat_map(|of| FAULTS.map(|fault| format!("{of} {fault}")));
     let proved: Vec<_> = all.filter(|words| !configured(words).proved().is_empty()).collect();
     assert!(proved.len() > 40, "only {proved:?}");
-    for words in few(proved, 4) {
+    for words in some(proved, 4) {
         let configuration = configured(&words);
         let violated = violated(&configuration);
         for (property, theorem) in configuration.proved() {

@@ -140,7 +140,7 @@ fn printed_cure_survives(question: &[&str], rounds: &str) -> Result<(), String> 
 
 /// Three rounds have each kind of fault.
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn printed_cures_survive_each_fault() {
     for question in CURED {
         if let Err(missing) = printed_cure_survives(question, "3") {

@@ -22,7 +22,7 @@ fn reenact(scenario: &str) -> Ran {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_request_that_waits_for_the_end_of_the_faults_is_seen_by_a_redis_client() {
     let ran = reenact("one-home-is-down");
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
@@ -31,7 +31,7 @@ fn a_request_that_waits_for_the_end_of_the_faults_is_seen_by_a_redis_client() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_write_that_the_table_calls_lost_is_missing_after_the_network_has_healed() {
     for (design, lost) in [("home-regions", "1"), ("merging", "1"), ("partial-quorums", "2")] {
         let ran = reenact(&format!("design-{design}"));
@@ -41,14 +41,14 @@ fn a_write_that_the_table_calls_lost_is_missing_after_the_network_has_healed() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_command_that_nodes_do_not_offer_is_no_run_without_a_violation() {
     let ran = reenact("two-take-one-name");
     ran.assert_complains(2, "they do not offer a command of the trace");
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_stale_read_at_a_follower_is_seen_by_a_redis_client() {
     let ran = reenact("follower-reads");
     ran.assert_prints(0, "Clients saw a violation: read-your-writes");
@@ -56,7 +56,7 @@ fn a_stale_read_at_a_follower_is_seen_by_a_redis_client() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn messages_that_arrive_once_are_delivered_and_a_power_failure_takes_what_was_not_synced() {
     // On a busy machine a node may miss its step, and then the run says so.
     let mut runs = std::iter::repeat_with(|| reenact("majority-on-lazy-disks")).take(5);

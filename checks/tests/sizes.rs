@@ -128,7 +128,7 @@ fn every_constant_of_a_state_machine_is_classified() {
     let limits = ["BYTES_PER_KEY", "MOST_WAITING", "MOST_AHEAD", "PARTS"];
     let values_of_settings = ["KEPT_FOR_FOLLOWERS", "REWRITE_BATCH"];
     let estimates_of_bytes = ["DOT", "ENTRY", "EVENT", "MESSAGE", "NAMED"];
-    let encodings = ["BLOCK", "INCARNATIONS", "MARKERS", "ROUND", "TICKS"];
+    let encodings = ["BLOCK", "INCARNATIONS", "MARKERS", "ROUND", "SKIPPED_DOTS", "TICKS"];
     let mut sources = files(&root().join("models"), "rs");
     sources.retain(|it| name(it).contains("/src/machine/"));
     let code: String = sources.iter().map(|it| text(it)).collect();

@@ -85,7 +85,7 @@ fn copy(from: &Path, to: &Path) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_changed_step_fails_the_run_until_a_complete_run_accepts_it() {
     let checkout = Checkout::new();
     let same = checkout.check(&["run", "locking:alone"]);
@@ -168,7 +168,7 @@ for given, step in zip(map(json.loads, sys.stdin), map(json.loads, lines)):
 "#;
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn the_runner_passes_a_right_replica_and_names_the_rule_that_a_wrong_one_breaks() {
     let (runner, cases) =
         (root().join(FOLDER).join("run.py"), root().join(FOLDER).join("single-leader.jsonl"));

@@ -143,7 +143,7 @@ fn exactly_violations_and_witnesses_have_traces() {
 
 /// A match arm that no scenario reaches is untested.
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn every_message_timer_and_fault_occurs_in_a_scenario_or_is_excused() {
     for protocol in PROTOCOLS.iter() {
         let outcomes = OUTCOMES.iter().filter(|outcome| outcome.entry.protocol == protocol.name);

@@ -8,7 +8,7 @@ use holdfast_check::explore::{Cause, End, Guided, SearchOptions, Sought, Strateg
 use holdfast_check::guided::beside;
 
 use crate::support::quick::of_size;
-use crate::support::sample::few;
+use crate::support::sample::some;
 use crate::support::supervised::supervised;
 
 fn loosened(name: &str) -> AnyScenario {
@@ -38,7 +38,7 @@ fn each_strategy_finds_a_deep_bug_with_a_trace_that_the_cluster_repeats() {
 fn the_guided_search_violates_nothing_that_holds_in_all_states() {
     const STEPS: u64 = 60_000;
     let is_checked = |it: &AnyScenario| it.guaranteed().len() > 3;
-    for (entry, _) in few(of_size(500..20_000).filter(|(it, _)| is_checked(it)), 20) {
+    for (entry, _) in some(of_size(500..20_000).filter(|(it, _)| is_checked(it)), 20) {
         let mut guided = Guided::new(&entry.cluster, Strategy::ALL, 0);
         let walked = supervised(|handle| guided.advance(STEPS, &entry.guaranteed(), handle));
         assert!(

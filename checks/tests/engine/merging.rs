@@ -14,7 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::random::{clusters, naive};
 use crate::support::quick::{ONE_IN, of_size};
-use crate::support::sample::{least, part, takes_the_slowest};
+use crate::support::sample::{is_whole, least, part};
 use crate::support::supervised::{erased, searched};
 
 fn merged(cluster: &AnyCluster, when: Merging, threads: usize) -> Exploration {
@@ -25,7 +25,7 @@ fn merged(cluster: &AnyCluster, when: Merging, threads: usize) -> Exploration {
 /// or else all.
 fn compared() -> impl Iterator<Item = (&'static AnyScenario, Exploration)> {
     let unforced = Merging::USUAL.after;
-    let ends = if takes_the_slowest() { [unforced, usize::MAX] } else { [3_000, 2 * unforced] };
+    let ends = if is_whole() { [unforced, usize::MAX] } else { [3_000, 2 * unforced] };
     of_size(0..ends[0]).chain(of_size(unforced..ends[1]))
 }
 

@@ -68,7 +68,7 @@ fn compare_all(scenarios: Vec<&AnyScenario>) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn the_number_of_threads_changes_nothing() {
     // Smaller scenarios have no level that several threads would share.
     let mut compared = 0;

@@ -74,7 +74,7 @@ fn compare(entry: &AnyScenario, reduced: &Exploration) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
     let protocols = protocols();
     let declaring = declaring(Tier::Quick, &protocols);
@@ -113,7 +113,7 @@ fn looking_at_one_of_each_orbit_changes_nothing_where_there_are_many() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn the_number_of_threads_changes_neither_orbits_nor_traces() {
     let mut compared = 0;
     for (entry, _) in
@@ -262,7 +262,7 @@ proptest! {
 
 /// With so few states all are checked. A wrong symmetry is either reported, or makes no difference.
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "slow: `.ci/weekly whole`"]
 fn a_wrong_symmetry_is_reported_or_harmless() {
     let mut runner = TestRunner::new(ProptestConfig {
         max_global_rejects: 20_000,

@@ -8,7 +8,7 @@ use std::process::Command;
 use super::{assert_as_claimed, cargo, command, fetch};
 use crate::support::binary::ran;
 use crate::support::files::{root, text};
-use crate::support::sample::takes_the_slowest;
+use crate::support::sample::is_whole;
 
 /// Unpacks `archive` into `folder`, and points its packages at this checkout.
 fn unpack(archive: &str, folder: &Path) {
@@ -52,7 +52,7 @@ fn packages_written_for_0_7_0_build_and_pass() {
         assert_succeeds(&mut cargo("check", &package(name), &["--features", "nodes"]));
     }
     // Running them needs a further build of the search.
-    if !takes_the_slowest() {
+    if !is_whole() {
         return;
     }
     for (name, scenarios) in scenarios {
