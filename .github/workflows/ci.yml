@@ -22,9 +22,6 @@ jobs:
       - uses: Swatinem/rust-cache@v2
         with:
           key: ${{ matrix.job }}
-      - uses: taiki-e/install-action@v2
-        with:
-          tool: cargo-deny
       # It installs the databases, z3 and a browser with .ci/tools.
       - run: .ci/run ${{ matrix.job }}
         env:

@@ -18,7 +18,7 @@ fn every_command_on_keys_has_a_step() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+#[ignore = "minutes: `.ci/weekly processes`"]
 fn every_command_succeeds_at_its_largest_size() {
     // An unoptimised node on a busy machine takes seconds for one of them.
     let timers = "[clients]\ndeadline = \"60s\"\n[timers]\nsuspect = \"20s\"";

@@ -23,10 +23,9 @@ use holdfast_judge::judgement::{Judgement, Question};
 use holdfast_judge::report;
 use proptest::prelude::ProptestConfig;
 
-/// A configuration with `all` random cases under the feature `long-tests`, and a tenth of them
-/// otherwise.
+/// A configuration with `all` random cases if `WHOLE` is set, and a tenth of them otherwise.
 fn cases(all: u32) -> ProptestConfig {
-    ProptestConfig::with_cases(if cfg!(feature = "long-tests") { all } else { all / 10 })
+    ProptestConfig::with_cases(if std::env::var_os("WHOLE").is_some() { all } else { all / 10 })
 }
 
 /// The judgement of a history in a file format, or why the history is refused.
