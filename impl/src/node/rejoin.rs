@@ -20,14 +20,14 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     protocol: &P,
     me: ReplicaId,
     store: &mut Store<D, P::Durable>,
-    random: u64,
+    nonce: u64,
 ) -> Result<(), DiskError> {
     let evidence = store.evidence();
     // A log that has lost all its records is the oldest copy, not a new replica.
     let first =
         (evidence.is_some() && store.durable().is_none()).then(|| first(protocol, me)).flatten();
     let Some(durable) = store.durable().or(first.as_ref()) else { return Ok(()) };
-    let doubting = protocol.doubting(durable, evidence.is_some(), nonce(random));
+    let doubting = protocol.doubting(durable, evidence.is_some(), nonce);
     // A replica that takes part at once still has to tell its leader of a loss.
     let recovers = doubting.is_some() && !protocol.trusts_every_disk();
     let doubting = doubting.filter(|_| recovers || evidence.is_some());
@@ -61,6 +61,19 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     let Some(durable) = doubting.or(first) else { return Ok(()) };
     store.write(&durable)?;
     store.sync()
+}
+
+/// Gives the recovery on a disk from `node restore` another nonce. That command has asked no peer,
+/// so its nonce may be below those of the lost disk.
+pub(super) fn renew_nonce<P: Hosted, D: Disk>(
+    protocol: &P,
+    me: ReplicaId,
+    store: &mut Store<D, P::Durable>,
+    nonce: u64,
+) -> Result<(), DiskError> {
+    let recovering = store.durable().filter(|it| is_recovering(protocol, me, it));
+    let renewed = recovering.and_then(|it| protocol.doubting(it, true, nonce));
+    renewed.map_or(Ok(()), |renewed| store.write(&renewed).and_then(|()| store.sync()))
 }
 
 /// Whether the disk has lost data, and no recovery is sure to make the replicas equal again.
@@ -135,7 +148,7 @@ pub(super) fn keep_baseline<P: Hosted, D: Disk>(
 /// recovery. Returns `None` if the protocol cannot recover from that. The models cover this case,
 /// because an empty disk is the oldest copy that they restore.
 pub fn blank_in_recovery<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
-    let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(0));
+    let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(time::of_day(), 0));
     doubting.filter(|_| !protocol.trusts_every_disk())
 }
 
@@ -157,20 +170,21 @@ pub(super) fn starts_before() -> u64 {
     since.as_secs() / 3_600
 }
 
-/// An upper bound on the records that a lost disk has synced: the microseconds since 1970.
-pub(super) fn records_before() -> u64 {
-    time::of_day().as_micros() as u64
+/// The time of a recovery that begins now, for a replica that is known to have reported `synced`
+/// records. It is the time of day, unless the clock was set back since an earlier recovery.
+///
+/// After a recovery, the count of synced records continues from its time in microseconds. That is
+/// above the count of the lost disk, and lets peers tell the replica when it last recovered.
+pub(super) fn recovery_time(synced: u64) -> Duration {
+    let (now, known) = (time::of_day(), Duration::from_micros(synced));
+    // A leaderless replica's dots continue from its nonce, and a second leaves room for 2³⁰.
+    if now > known { now } else { known + Duration::from_secs(1) }
 }
 
-/// A nonce for this restart.
-pub(super) fn nonce(random: u64) -> u64 {
-    nonce_at(time::of_day(), random)
-}
-
-/// A recovery nonce for the time `now`. Nonces increase even within one second, because peers
-/// ignore messages from before a replica's latest boot. The random part covers a clock that was set
-/// back.
-fn nonce_at(now: Duration, random: u64) -> u64 {
+/// The nonce of a recovery at the time `now`. Nonces increase even within one second, because peers
+/// ignore messages from before a replica's latest boot. The random part keeps nonces distinct if
+/// the clock was set back, and no peer could tell.
+pub(super) fn nonce(now: Duration, random: u64) -> u64 {
     const RANDOM_BITS: u32 = 16;
     let nanoseconds = u64::from(now.subsec_nanos()) >> RANDOM_BITS << RANDOM_BITS;
     now.as_secs() << 30 | nanoseconds | random >> (u64::BITS - RANDOM_BITS)
@@ -183,7 +197,7 @@ mod tests {
     /// Otherwise the leader would believe that the replica still has what it had before.
     #[test]
     fn two_starts_in_one_second_have_growing_nonces() {
-        let at = |millis, random| nonce_at(Duration::from_millis(millis), random);
+        let at = |millis, random| nonce(Duration::from_millis(millis), random);
         assert!(at(1_800_000_000_001, u64::MAX) < at(1_800_000_000_002, 0));
         assert!(at(1_800_000_000_999, u64::MAX) < at(1_800_000_001_000, 0));
     }

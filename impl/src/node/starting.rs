@@ -168,7 +168,12 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         if !origin.is_restored && rejoin::has_diverged(protocol, origin.me, &store, heard) {
             store.diverge();
         }
-        rejoin::rejoin(protocol, origin.me, &mut store, random)?;
+        let time = rejoin::recovery_time(heard.max(store.reported_synced()));
+        let nonce = rejoin::nonce(time, random);
+        if origin.is_restored {
+            rejoin::renew_nonce(protocol, origin.me, &mut store, nonce)?;
+        }
+        rejoin::rejoin(protocol, origin.me, &mut store, nonce)?;
         let is_anew = origin.is_restored || store.evidence().is_some();
         // A new wire inquires about the new lineage. With the same count it would use the nonces of
         // the greeting again.
@@ -177,7 +182,7 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         // This must wait until the recovery state is synced, because the peers' numbers may be the
         // only evidence of the loss.
         if is_anew {
-            store.enter_anew(origin.salt, rejoin::records_before().max(heard))?;
+            store.enter_anew(origin.salt, u64::try_from(time.as_micros()).unwrap_or(heard))?;
         } else {
             store.enter(origin.salt)?;
         }

@@ -44,6 +44,7 @@ mod sockets;
 mod subject;
 mod terms;
 mod tour;
+mod wrong_clock;
 mod cluster;
 
 use std::ops::Range;
