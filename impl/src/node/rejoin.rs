@@ -14,6 +14,9 @@ use crate::time;
 /// An empty file in a folder that `node restore` has made, until its first boot.
 pub(crate) const RESTORED: &str = "restored";
 
+/// Stands for the nonce on a disk from `node restore`, until its first boot chooses one.
+pub(super) const NO_NONCE: u64 = 0;
+
 /// Lets the protocol put the durable state into recovery if the disk may have lost data, and syncs
 /// that state before the replica starts.
 pub(super) fn rejoin<P: Hosted, D: Disk>(
@@ -31,7 +34,7 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     // A replica that takes part at once still has to tell its leader of a loss.
     let recovers = doubting.is_some() && !protocol.trusts_every_disk();
     let doubting = doubting.filter(|_| recovers || evidence.is_some());
-    if P::NAMES_UPDATES && prepare_repetition(protocol, me, store)? {
+    if P::NAMES_UPDATES && prepare_repetition(protocol, me, store, nonce)? {
         return Ok(());
     }
     if let Some((durable, fork)) = store.durable().zip(store.fork())
@@ -63,9 +66,9 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     store.sync()
 }
 
-/// Gives the recovery on a disk from `node restore` another nonce. That command has asked no peer,
-/// so its nonce may be below those of the lost disk.
-pub(super) fn renew_nonce<P: Hosted, D: Disk>(
+/// Gives the recovery on a disk from `node restore` its nonce. That command asks no peer, so it
+/// cannot choose one above those of the lost disk.
+pub(super) fn set_nonce<P: Hosted, D: Disk>(
     protocol: &P,
     me: ReplicaId,
     store: &mut Store<D, P::Durable>,
@@ -101,6 +104,7 @@ fn prepare_repetition<P: Hosted, D: Disk>(
     protocol: &P,
     me: ReplicaId,
     store: &mut Store<D, P::Durable>,
+    nonce: u64,
 ) -> Result<bool, DiskError> {
     let Some(durable) = store.durable() else { return Ok(false) };
     let is_recovering = is_recovering(protocol, me, durable);
@@ -113,7 +117,7 @@ fn prepare_repetition<P: Hosted, D: Disk>(
         store.remove_saved_writes()?;
     }
     let Some(fork) = store.fork().filter(|_| !is_recovering) else { return Ok(false) };
-    let Some(mut blank) = blank_in_recovery(protocol, me) else { return Ok(false) };
+    let Some(mut blank) = blank_with(protocol, me, nonce) else { return Ok(false) };
     if !fork.precedes(P::applied_updates(durable, me).unwrap_or(u64::MAX)) {
         return Ok(false);
     }
@@ -148,7 +152,11 @@ pub(super) fn keep_baseline<P: Hosted, D: Disk>(
 /// recovery. Returns `None` if the protocol cannot recover from that. The models cover this case,
 /// because an empty disk is the oldest copy that they restore.
 pub fn blank_in_recovery<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
-    let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(time::of_day(), 0));
+    blank_with(protocol, me, NO_NONCE)
+}
+
+fn blank_with<P: Hosted>(protocol: &P, me: ReplicaId, nonce: u64) -> Option<P::Durable> {
+    let doubting = protocol.doubting(&first(protocol, me)?, true, nonce);
     doubting.filter(|_| !protocol.trusts_every_disk())
 }
 
@@ -175,10 +183,12 @@ pub(super) fn starts_before() -> u64 {
 ///
 /// After a recovery, the count of synced records continues from its time in microseconds. That is
 /// above the count of the lost disk, and lets peers tell the replica when it last recovered.
-pub(super) fn recovery_time(synced: u64) -> Duration {
+pub(super) fn recovery_time(synced: u64, random: u64) -> Duration {
     let (now, known) = (time::of_day(), Duration::from_micros(synced));
-    // A leaderless replica's dots continue from its nonce, and a second leaves room for 2³⁰.
-    if now > known { now } else { known + Duration::from_secs(1) }
+    // A leaderless replica's dots continue from its nonce, and each second leaves room for 2³⁰. The
+    // random part separates recoveries that know the same count, as from one backup of a cluster.
+    let distance = Duration::from_secs(1) + Duration::from_micros(random % 600_000_000);
+    if now > known { now } else { known + distance }
 }
 
 /// The nonce of a recovery at the time `now`. Nonces increase even within one second, because peers
@@ -200,5 +210,15 @@ mod tests {
         let at = |millis, random| nonce(Duration::from_millis(millis), random);
         assert!(at(1_800_000_000_001, u64::MAX) < at(1_800_000_000_002, 0));
         assert!(at(1_800_000_000_999, u64::MAX) < at(1_800_000_001_000, 0));
+    }
+
+    /// Otherwise a leaderless replica would give the same dots to different writes.
+    #[test]
+    fn recoveries_from_one_backup_are_far_apart_if_the_clock_is_behind() {
+        let in_2100 = 4_102_444_800_000_000;
+        let [one, other] = [0x0123_4567_89ab_cdef, 0x0123_7654_ba98_fedc]
+            .map(|random| nonce(recovery_time(in_2100, random), random));
+        assert!(one.min(other) > nonce(Duration::from_micros(in_2100), u64::MAX));
+        assert!(one.abs_diff(other) > 1 << 30);
     }
 }

@@ -6,10 +6,9 @@ use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::ReplicaId;
 
 pub use super::rejoin::blank_in_recovery;
-use super::rejoin::{nonce, starts_before};
+use super::rejoin::{NO_NONCE, starts_before};
 use crate::disk::{Disk, DiskError, DiskIdentity, Journal, Store, Writing, succeed};
 use crate::gateway::latest_start;
-use crate::time;
 
 /// Converts the durable state of another convergent replica into a state for the `lost` replica,
 /// which continues numbering after the lost replica's last update. Also returns the highest boot
@@ -28,9 +27,7 @@ pub fn successor(
     let started =
         latest_start(lost.0, |client| durable.answered.get(&client).map(|last| last.request));
     let is_complete = durable.seen.latest(lost) == durable.taken;
-    is_complete.then(|| {
-        (policy.doubting(&durable, true, nonce(time::of_day(), 0)).unwrap_or(durable), started)
-    })
+    is_complete.then(|| (policy.doubting(&durable, true, NO_NONCE).unwrap_or(durable), started))
 }
 
 /// Writes `durable` to an unused disk. The state holds request numbers from boots up to `started`,

@@ -168,10 +168,10 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         if !origin.is_restored && rejoin::has_diverged(protocol, origin.me, &store, heard) {
             store.diverge();
         }
-        let time = rejoin::recovery_time(heard.max(store.reported_synced()));
+        let time = rejoin::recovery_time(heard.max(store.reported_synced()), random);
         let nonce = rejoin::nonce(time, random);
         if origin.is_restored {
-            rejoin::renew_nonce(protocol, origin.me, &mut store, nonce)?;
+            rejoin::set_nonce(protocol, origin.me, &mut store, nonce)?;
         }
         rejoin::rejoin(protocol, origin.me, &mut store, nonce)?;
         let is_anew = origin.is_restored || store.evidence().is_some();
