@@ -101,6 +101,16 @@ fn processes_in(folder: &Path) -> Vec<String> {
 }
 
 #[test]
+fn failovers_are_not_suggested_for_a_single_server() {
+    let ran = check(&["reenact", "redis", "--replicas=0", "appendonly yes", "appendfsync always"]);
+    if ran.err.contains(" is installed here: ") {
+        println!("NOT TRIED: {}", ran.err);
+        return;
+    }
+    assert!(ran.err.contains("nothing to reenact") && !ran.err.contains("--rounds"), "{}", ran.err);
+}
+
+#[test]
 fn without_a_server_one_line_says_what_to_install() {
     for (name, package) in [("redis", "apt-get install redis-server"), ("etcd", "etcd-server")] {
         let ran = ran(command(&["reenact", name]).env("PATH", "/nowhere"));

@@ -204,9 +204,10 @@ pub fn reenact(
         return Ok(if is_kept { Status::Fine } else { Status::Differs });
     }
     let Some(found) = counterexample::find(product, chosen, wanted.property, search)? else {
+        let hint = failover_servers(product, chosen)
+            .map_or("", |_| ". To try failovers on real servers: --rounds 100");
         return Err(Failure::Usage(format!(
-            "nothing to reenact: no killed process and no lost connection breaks a promise of {} with these settings. \
-             To try failovers on real servers: --rounds 100",
+            "nothing to reenact: no killed process and no lost connection breaks a promise of {} with these settings{hint}",
             product.words.name
         )));
     };
@@ -221,14 +222,8 @@ pub fn reenact(
     Ok(if seen.is_some() { Status::Fine } else { Status::Truncated })
 }
 
-/// Runs the failovers; fails if an acknowledged write is lost.
-fn survive(
-    engine: &Engine,
-    product: &'static Product,
-    chosen: &Chosen<'_>,
-    rounds: usize,
-    out: &mut dyn Write,
-) -> Result<Outcome, Failure> {
+/// The names of the servers that take part in a failover. Fails if these settings have none.
+fn failover_servers(product: &Product, chosen: &Chosen<'_>) -> Result<Vec<String>, Failure> {
     let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
     if translation.protocol == MULTI_LEADER {
         let name = product.words.name;
@@ -239,6 +234,19 @@ fn survive(
     if names.len() < 2 {
         return Err(Failure::Usage("a single server has no failover".to_owned()));
     }
+    Ok(names)
+}
+
+/// Runs the failovers; fails if an acknowledged write is lost.
+fn survive(
+    engine: &Engine,
+    product: &'static Product,
+    chosen: &Chosen<'_>,
+    rounds: usize,
+    out: &mut dyn Write,
+) -> Result<Outcome, Failure> {
+    let translation = (product.translate)(chosen).map_err(Failure::Usage)?;
+    let names = failover_servers(product, chosen)?;
     let mut servers = (engine.start)(chosen, &names)?;
     servers.watch()?;
     introduce(&*servers, chosen, &names, out)?;
